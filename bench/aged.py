@@ -105,7 +105,7 @@ class Decade:
         rows += [f"{n};Member {n};{details};{play_bank.iban('AT', n)};"
                  f"{f'M{n};2026-01-15' if n % 10 else ';'};;AT{n:031}" for n in self.households]
         (manager.home / "members.csv").write_text("\n".join(rows), "utf-8")
-        manager.run("import", "members", "members.csv", "--contract", ENERGY)
+        manager.run("community", "import", "members", ENERGY, "members.csv")
 
     def write_readings(self, month: datetime.date) -> dict[int, int]:
         """Returns each household's invoice in cents."""
@@ -125,7 +125,7 @@ class Decade:
     def bill(self, month: datetime.date) -> dict[int, int]:
         invoices = self.write_readings(month)
         with self.step("import the readings"):
-            self.manager.run("import", "readings", "month.csv", "--contract", ENERGY, "--unit=Wh",
+            self.manager.run("community", "import", "readings", ENERGY, "month.csv", "--unit=Wh",
                              "--points=members.csv", "--as", MANAGER, "--stamped=start", "--json",
                              *(f"--column={name}={name}" for name in COLUMNS))
         with self.step("close the month"):

@@ -113,7 +113,7 @@ class Run:
         """`verify-ballot`, less a run that stops before the proofs, at an unknown credential."""
         folder = self.election.folder / "tool"
         folder.mkdir()
-        rows = self.story.run("rows", CONTRACT, "message[bench,4,1]", "--json",
+        rows = self.story.run("row", "list", CONTRACT, "message[bench,4,1]", "--json",
                               party=OBSERVER)
         trustees = "".join(json.loads(line)["row"]["text"] for line in rows.splitlines())
         roll = [json.loads(ballot)["credential"] for ballot in self.sample]

@@ -121,7 +121,7 @@ def maintenance(city: City, absent: Any, joiner: Any) -> Iterator[Step]:
         return {**suites.restarts(bench, follower, 9), "rss_peak_mb": measure.Cost(bench).peak}
 
     def backup() -> Figure:
-        bench.run("backup", backups, "--config", bench.lab.path("ville", "node.yaml"),
+        bench.run("backup", "new", backups, "--config", bench.lab.path("ville", "node.yaml"),
                   timeout=MAINTENANCE_S)
         return {}
 

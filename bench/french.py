@@ -121,7 +121,7 @@ class Operation:
         return [json.loads(line) for line in done.stdout.splitlines()]
 
     def import_readings(self) -> None:
-        self.run("import", "readings", "readings.csv", f"--contract={CONTRACT}", f"--as={MANAGER}",
+        self.run("community", "import", "readings", CONTRACT, "readings.csv", f"--as={MANAGER}",
                  "--points=members.csv", "--unit=Wh", "--stamped=start",
                  *(f"--column={name}={name}"
                    for name in ("time", "meter", "consumption", "production")))

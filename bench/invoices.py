@@ -76,10 +76,10 @@ def month(bench: Any, members: int) -> dict[str, Any]:
     allocated = write_files(home, members)
     before, began = measure.Cost(bench), time.monotonic()
     costs = {name: command(bench, home, [*name.split(), *words]) for name, words in {
-        "import members": ["members.csv", "--contract", CONTRACT],
-        "import readings": ["july.csv", "--contract", CONTRACT, "--points=members.csv", "--as",
-                            MANAGER, "--unit=Wh", "--stamped=start",
-                            *(f"--column={name}={name}" for name in COLUMNS)],
+        "community import members": [CONTRACT, "members.csv"],
+        "community import readings": [CONTRACT, "july.csv", "--points=members.csv", "--as",
+                                      MANAGER, "--unit=Wh", "--stamped=start",
+                                      *(f"--column={name}={name}" for name in COLUMNS)],
         "community close": [CONTRACT, "2026-07"],
         "bill": [CONTRACT, "2026-07", "--people=members.csv", "--out=bills", "--strict"],
     }.items()}

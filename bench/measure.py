@@ -89,7 +89,7 @@ def level(bench, seconds=120):
 
 
 def trial_lines(bench, name):
-    return bench.json("trial-balance", "--local", "--node", name)["lines"]
+    return bench.json("account", "check", "--local", "--node", name)["lines"]
 
 
 def check_state(bench):
@@ -105,7 +105,7 @@ def check_state(bench):
 
 def check_accounts(bench, cents, contract=CONTRACT):
     for account, wanted in cents.items():
-        got = bench.json("balance", f"{contract}/wallet[{account}]")["quanta"]
+        got = bench.json("account", "show", f"{contract}/wallet[{account}]")["quanta"]
         if int(got) != wanted:
             raise Trouble(f"account {account} holds {got} cents instead of {wanted}")
 

@@ -48,11 +48,11 @@ class Clerk:
         people = self.office.folder / "people.csv"
         people.write_text("party,name\n" + "".join(
             f"town.p{bill.number},{name_of(bill)}\n" for bill in bills), "utf-8")
-        self.office.run("directory", "store", people, "--contract", CONTRACT, self.directory)
+        self.office.run("directory", "store", CONTRACT, people, self.directory)
         self.count = count
 
     def rows(self, condition: str) -> Any:
-        return self.bench.lines("rows", CONTRACT, "bill", "--where", condition,
+        return self.bench.lines("row", "list", CONTRACT, "bill", "--where", condition,
                                 profile=self.bench.role(OFFICE))
 
     def nodes_ns(self) -> int:
@@ -61,7 +61,8 @@ class Clerk:
     def search(self, text: str, bill: Bill) -> Cost:
         """As the web UI does: a gateway's job looks the name up, and the node finds the rows."""
         began, began_nodes = spent_ns(self.bench), self.nodes_ns()
-        names = self.office.run("directory", "names", CONTRACT, "--search", text, self.directory)
+        names = self.office.run("directory", "list-names", CONTRACT, "--search", text,
+                                self.directory)
         job_ns = spent_ns(self.bench) - began - (self.nodes_ns() - began_nodes)
         rows = self.rows(f"id={text}") + self.rows(f"payer={next(iter(names['names']), 'none')}")
         if [row["key"][0] for row in rows] != [bill.id]:

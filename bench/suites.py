@@ -239,7 +239,7 @@ def suite_import(bench, args):
     if report["accepted"] != slots or report["rejected"] != 0:
         raise Trouble(f"{slots} slots were sent; the ledger says {report}")
     check_state(bench)
-    recorded = len(bench.lines("rows", community.CONTRACT, "interval", "--node", bench.nodes[0],
+    recorded = len(bench.lines("row", "list", community.CONTRACT, "interval", "--node", bench.nodes[0],
                                profile=bench.officer()))
     if recorded != slots:
         raise Trouble(f"{recorded} slots are recorded instead of {slots}")
@@ -379,7 +379,7 @@ def suite_restart(bench, args):
     for name in names:
         bench.start(name)
     bench.leader(120)
-    bench.run("balance", f"{CONTRACT}/wallet[nobody]")
+    bench.run("account", "show", f"{CONTRACT}/wallet[nobody]")
     served = time.time() - began
     check_state(bench)
     yield {"figure": "restart, all, SIGKILL", "records": size, "answers_s": round(served, 2),

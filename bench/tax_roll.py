@@ -135,16 +135,16 @@ class Office:
         workbook.save(self.folder / "roll.xlsx")
 
     def balance(self, account: str) -> int:
-        return int(self.run("balance", f"{CONTRACT}/{account}")["quanta"])
+        return int(self.run("account", "show", f"{CONTRACT}/{account}")["quanta"])
 
     def assess(self) -> None:
-        self.measure("import the workbook", "import", "list", self.folder / "roll.xlsx",
-                     "--contract", CONTRACT, "--event=assess", "--column=base=Taxable value",
+        self.measure("import the workbook", "request", "import", CONTRACT,
+                     self.folder / "roll.xlsx", "--event=assess", "--column=base=Taxable value",
                      "--arg=kind=land", f"--arg=base_day={self.new_year}")
         assert self.balance(f"revenue[land,{self.new_year.year}]") == self.total, "wrong revenue"
 
     def notify(self) -> None:
-        report = self.measure(PRINTING, "letters", "tax-notice", CONTRACT, self.people,
+        report = self.measure(PRINTING, "letter", "write", "tax-notice", CONTRACT, self.people,
                               "--lang=en", "--pdf", self.folder / "notices.pdf")
         files = report["files"]
         for index in {0, len(files) - 1}:
@@ -172,7 +172,7 @@ class Office:
         statement = self.bank.write(str(self.folder / "statement.xml"))
         self.measure("book the statement", "bank", "import", CONTRACT, statement, self.people)
         assert -self.balance("bank_in") == self.total, "wrong total received"
-        rows = self.bench.lines("rows", CONTRACT, "bill", profile=self.bench.role(OFFICE))
+        rows = self.bench.lines("row", "list", CONTRACT, "bill", profile=self.bench.role(OFFICE))
         assert [row["row"]["status"] for row in rows] == ["paid"] * len(self.bills), "unpaid bills"
 
 

@@ -72,7 +72,6 @@ static const struct command *const COMMANDS[] = {
     APPLICATION(DIRECTORY_PRUNE, "directory prune"),
     APPLICATION(DIRECTORY_CHECK, "directory check"),
     APPLICATION(DIRECTORY_LIST_DOCUMENTS, "directory list-documents"),
-    APPLICATION(DIRECTORY_SPLIT_ARCHIVE, "directory split-archive"),
     APPLICATION(DIRECTORY_LIST_NAMES, "directory list-names"),
     APPLICATION(DIRECTORY_LIST_OWNERS, "directory list-owners"),
     APPLICATION(DIRECTORY_CHECK_LISTED, "directory check-listed"),

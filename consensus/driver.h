@@ -12,7 +12,7 @@
  *
  * A guard stands before each defect or trap of the core that a driver has to know. Its comment says
  * what happens without it; the test build can switch each off to show that it is needed. T1 to T25
- * are the traps' numbers in docs/ARCHITECTURE.md. */
+ * are the traps' numbers in docs/internals/raft-pitfalls.md. */
 #ifndef CONSENSUS_DRIVER_H
 #define CONSENSUS_DRIVER_H
 

@@ -78,7 +78,7 @@ static bool find_in(const char *folder, const char *name, char ret[PATH_MAX])
     return access(ret, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
 }
 
-/* The subfolder comes first: an older release that misses a document there may issue it again. */
+/* The subfolder comes first: release 0.4 missed a document there, and may have issued it again. */
 static bool find_stored(const char *folder, const char *name, char ret[PATH_MAX])
 {
     char split[PATH_MAX];
@@ -373,8 +373,7 @@ err folder_lock(struct folder *f, struct errtext *reterr)
 static void path_of_new_file(const struct folder *f, const char *name, char ret[PATH_MAX])
 {
     char split[PATH_MAX];
-    const bool is_split = folder_archive_split_name(name, split) &&
-                          find_in(destination(f), FOLDER_ARCHIVE_SPLIT, ret);
+    const bool is_split = !is_staged(f) && folder_archive_split_name(name, split);
     join(destination(f), is_split ? split : name, ret);
 }
 
@@ -446,71 +445,6 @@ err folder_remove(struct folder *f, const char *name, struct errtext *reterr)
     }
     TRY(remove_in(f->path, name, reterr));
     return folder_archive_split_name(name, split) ? remove_in(f->path, split, reterr) : err_ok();
-}
-
-struct split {
-    const struct folder *folder;
-    size_t moved;
-    err result;
-    struct errtext *why;
-};
-
-/* Renaming keeps a file's time, by which the mail service knows that a backup has it. */
-static err move_to_subfolder(struct split *s, const char *file)
-{
-    char name[NAME_BYTES_MAX];
-    char split[PATH_MAX];
-    char from[PATH_MAX];
-    char to[PATH_MAX];
-    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s", file);
-    if (!folder_archive_split_name(name, split) || !find_in(s->folder->path, name, from)) {
-        return err_ok(); /* it lies in its subfolder */
-    }
-    if (find_in(s->folder->path, split, to)) {
-        return err_fail(s->why, ERR_EXISTS,
-                        "%s is also in a subfolder, as %s, and that one counts; move the first out "
-                        "of the archive",
-                        from, split);
-    }
-    snprintf(split, sizeof split, "%s", to);
-    TRY(make_folders(dirname(split), s->why));
-    if (rename(from, to) != 0) {
-        return io_error("move", from, s->why);
-    }
-    s->moved++;
-    return err_ok();
-}
-
-static bool on_file_to_move(void *ctx, const char *file)
-{
-    struct split *s = ctx;
-    s->result = move_to_subfolder(s, file);
-    return !failed(s->result);
-}
-
-/* The renames are not synced: after a crash, either place is right. */
-err folder_split_archive(struct folder *f, size_t *ret_moved, struct errtext *reterr)
-{
-    char archive[PATH_MAX];
-    char marker[PATH_MAX];
-    char temporary[PATH_MAX];
-    if (f->in_job) {
-        return err_fail(reterr, ERR_DENIED, "a job cannot move files");
-    }
-    if (!find_in(f->path, FOLDER_ARCHIVE, archive)) {
-        return err_fail(reterr, ERR_NOT_FOUND, "'%s' has no archive; give --directory", f->path);
-    }
-    TRY(folder_lock(f, reterr));
-    folder_temporary(f, temporary);
-    join(f->path, FOLDER_ARCHIVE, archive); /* locking may have changed the path */
-    join(f->path, FOLDER_ARCHIVE_SPLIT, marker);
-    TRY(append(temporary, bytes_text(""), reterr));
-    TRY(install(temporary, marker, archive, reterr));
-    struct split s = {.folder = f, .result = err_ok(), .why = reterr};
-    TRY(folder_archive_walk(f, &s, reterr, on_file_to_move));
-    TRY(s.result);
-    *ret_moved = s.moved;
-    return err_ok();
 }
 
 bool folder_has_staged(const char *staging)

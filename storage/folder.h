@@ -75,11 +75,6 @@ err folder_move(struct folder *f, const char *temporary, const char *name,
 /* Removes a file, if it exists. Fails with DENIED in a job. */
 err folder_remove(struct folder *f, const char *name, struct errtext *reterr) ERR_MUST_USE;
 
-/* Locks the folder, moves the archive's files into subfolders, and sends later ones there too. It
- * can be repeated. Fails with NOT_FOUND without an archive, with EXISTS if a file is in both
- * places, with DENIED in a job, or with IO. */
-err folder_split_archive(struct folder *f, size_t *ret_moved, struct errtext *reterr) ERR_MUST_USE;
-
 /* Repeats the changes that a job has staged. Fails with DENIED if a name lacks `prefix`. */
 err folder_commit(struct folder *f, const char *staging, const char *prefix,
                   struct errtext *reterr) ERR_MUST_USE;

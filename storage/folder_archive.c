@@ -62,7 +62,6 @@ static err walk_one(struct walk *w, const char *path, struct errtext *reterr)
                         : err_fail(reterr, ERR_IO, "cannot read %s: %s", path, strerror(problem));
 }
 
-/* The subfolders come last, so a file that a split moves meanwhile is not missed. */
 err folder_archive_walk(const struct folder *f, void *ctx, struct errtext *reterr,
                         folder_archive_visitor *on_file)
 {

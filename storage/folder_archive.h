@@ -1,18 +1,14 @@
 /* Where the files of a folder's archive lie (docs/reference/archive.md, "Files").
  *
- *   issued/NAME      by default, and in every release up to 0.4
- *   issued/XX/NAME   after folder_split_archive; XX is the low byte of NAME's 32-bit FNV-1a hash
+ *   issued/XX/NAME   XX is the low byte of NAME's 32-bit FNV-1a hash
+ *   issued/NAME      written by releases up to 0.6, and never moved
  *
- * Callers and sealed records always say "issued/NAME". Readers look in both places, so an archive
- * opens whole at any point of an interrupted split. The functions block, and may be called on any
- * thread. */
+ * Callers and sealed records always say "issued/NAME", and readers look in both places. The
+ * functions block, and may be called on any thread. */
 #ifndef STORAGE_FOLDER_ARCHIVE_H
 #define STORAGE_FOLDER_ARCHIVE_H
 
 #include "storage/folder.h"
-
-/* An empty file. While it exists, new files go into the subfolders. */
-#define FOLDER_ARCHIVE_SPLIT FOLDER_ARCHIVE ".split"
 
 enum { FOLDER_ARCHIVE_SUBFOLDERS = 256 };
 

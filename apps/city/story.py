@@ -106,7 +106,7 @@ def bill_energy(story: Story, zone: ZoneInfo) -> None:
     community.members["c01"][1].update(PERSON)
     community.admit()
     story.step(f"Import generated readings of {month:%Y-%m}")
-    story.run("community", "import", "readings", *source, "--contract", energy.CONTRACT, "--as",
+    story.run("community", "import", "readings", energy.CONTRACT, *source, "--as",
               energy.MANAGER,
               "--points", community.people, party=energy.MANAGER)
     [[invoice]] = [bill["bought"] for bill in community.bill(month) if bill["party"] == RESIDENT]
@@ -199,7 +199,8 @@ def show_separation(story: Story, at_energy: Ledger) -> None:
         services = "".join(f" and {name}" for name in HOSTS if institution in HOSTS[name])
         story.link(role, "", institution, hint=f"serves tax, currency{services}, and nothing else")
     story.step("Search each institution's files")
-    _, meter = at_energy.story.query("rows", energy.CONTRACT, "holding", party=RESIDENT)["key"]
+    _, meter = at_energy.story.query("row", "list", energy.CONTRACT, "holding",
+                                     party=RESIDENT)["key"]
     story.facts["holdings"] = found = holdings.search(
         story.cli, [ledger["dir"] for ledger in story.facts["ledgers"].values()],
         {"her child's pseudonym": care.NOOR,

@@ -10,7 +10,7 @@ extern const struct command DIRECTORY_LIST_OWNERS, DIRECTORY_STORE, DIRECTORY_LI
 
 extern const struct command BANK_LIST_WAITING;
 extern const struct command BANK_WITHDRAW, BANK_IMPORT, PARTY_INVITE, PARTY_INVITE_ALL,
-    DIRECTORY_CHECK, DIRECTORY_LIST_NAMES, DIRECTORY_SPLIT_ARCHIVE, REQUEST_IMPORT;
+    DIRECTORY_CHECK, DIRECTORY_LIST_NAMES, REQUEST_IMPORT;
 
 /* `bank export`. check_amounts warns if the contract's application knows them to be outdated. */
 struct law;

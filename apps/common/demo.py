@@ -184,7 +184,7 @@ class Story:
 
     def store_list(self, contract: str, owner: str, path: Path, *options: str) -> None:
         """Stores and registers a people list at the first gateway."""
-        self.run("directory", "store", path, "--contract", contract, "--register", *options,
+        self.run("directory", "store", contract, path, "--register", *options,
                  party=owner)
 
     def invite(self, role: str, party: str, institution: str = "ville", *, hint: str) -> None:
@@ -261,7 +261,7 @@ def report(story: Story, args: argparse.Namespace) -> None:
 
 def main(set_up: Callable[[Story], None], description: str | None,
          add_options: AddOptions | None = None) -> None:
-    name = Path(sys.argv[0]).stem
+    name = Path(sys.argv[0]).parent.name
     files = ROOT / "apps" / name / "demo"
     args = parse_arguments(name, description, add_options)
     folder = (args.dir or Path(tempfile.mkdtemp(prefix="concordat-demo-"))).resolve()

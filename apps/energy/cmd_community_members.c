@@ -217,7 +217,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
 {
     struct list_import *m = &c->import;
     struct list_import_options options = list_import_options_of(g);
-    TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
+    TRY(law_load(&c->session, g->contract, &c->law));
     options.member_dates = member_changes_supported(&c->law);
     options.member_amounts = options.member_dates && member_changes_take_amounts(&c->law);
     options.member_terms = options.member_dates && member_changes_take_terms(&c->law);
@@ -321,7 +321,7 @@ static int run(const struct given *g)
 
 const struct command COMMUNITY_IMPORT_MEMBERS = {
     "community import members",
-    "[CONTRACT] FILE",
+    "CONTRACT FILE",
     1,
     1,
     "Import community members and producers from a list\n\n"

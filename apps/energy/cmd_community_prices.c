@@ -21,7 +21,6 @@
 enum { REASON_BYTES_MAX = 100, DAY_S = 86400 };
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "the community's contract", false},
     {"schedule", "NAME", "schedule of a file that names none", false},
     {"from", "DATE",
      "first day or month of the schedules; default for calendars: the\n"
@@ -88,7 +87,8 @@ static int read_options(const struct given *g, struct price_options *o)
     const char *unit = given_value(g, "unit");
     const char *zone = given_value(g, "zone");
     const char *reason = given_value(g, "reason");
-    *o = (struct price_options){.contract = given_value(g, "contract"),
+    *o = (struct price_options){.contract =
+                                    g->contract != NULL ? g->contract : "community", /* --print */
                                 .schedule = given_value(g, "schedule"),
                                 .column = given_value(g, "column"),
                                 .has_zone = zone != NULL};
@@ -390,7 +390,7 @@ static int run(const struct given *g)
     if (given_has(g, "print")) {
         return run_print(g, &options);
     }
-    return options.contract == NULL
+    return g->contract == NULL
                ? complain(EXIT_USAGE, "give the contract before the files, or --print")
                : run_import(g, &options);
 }

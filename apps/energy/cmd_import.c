@@ -21,7 +21,6 @@
 #include "rules/model/civil.h"
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "contract that receives the readings", false},
     {"as", "PARTY", "signing party: the grid operator", false},
     {"dry-run", NULL, "show the summary and all errors without submitting", false},
     UNSIGNED_OPTION("out"),
@@ -409,7 +408,7 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     *ret = only_checks(g)
                ? err_ok()
                : signers_add_party(&im->signers, &s->profile, given_value(g, "as"), &s->why);
-    *ret = failed(*ret) ? *ret : law_load(s, given_value(g, "contract"), im->law);
+    *ret = failed(*ret) ? *ret : law_load(s, g->contract, im->law);
     *ret = failed(*ret) ? *ret : prepare(im, given, mapping, &good);
     if (failed(*ret)) {
         return EXIT_DONE;
@@ -444,10 +443,11 @@ static int run_import(struct mapping_file *mapping)
     struct meter_given given;
     struct import im = {.session = &s, .law = &law, .plan = &plan};
     err e;
-    if (!given_has(g, "contract") || (!given_has(g, "as") && !only_checks(g))) {
-        return complain(EXIT_USAGE,
-                        "community import readings needs --contract NAME and --as PARTY; to see "
-                        "only what the files say: --print");
+    if (g->contract == NULL || (!given_has(g, "as") && !only_checks(g))) {
+        return complain(
+            EXIT_USAGE,
+            "community import readings needs CONTRACT before the files, and --as PARTY; to see "
+            "only what the files say: --print");
     }
     if (!given_number(g, "rate", 1, UINT32_MAX, &im.rate)) {
         return EXIT_USAGE;

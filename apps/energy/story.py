@@ -73,14 +73,14 @@ class Community:
         shutil.rmtree(self.out, ignore_errors=True)
         self.out.mkdir()
         people.write(self.people, rows)
-        self.story.run("community", "import", "members", self.people, "--contract", CONTRACT,
+        self.story.run("community", "import", "members", CONTRACT, self.people,
                        "--register",
                        party=MANAGER)
 
     def import_readings(self, source: list[str | Path]) -> None:
         story, log = self.story, self.out / "import.log"
         command: list[str | Path] = [
-            story.cli, "community", "import", "readings", *source, "--contract", CONTRACT, "--as",
+            story.cli, "community", "import", "readings", CONTRACT, *source, "--as",
             MANAGER,
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
         days = math.ceil(len(self.survey.starts) / QUARTER_HOURS_PER_DAY)

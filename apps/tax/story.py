@@ -20,7 +20,7 @@ def assess(story: Story, *import_options: str) -> None:
                  part="31 pct", free="200 EUR")
 
     story.step(f"The office imports {story.files / 'roll.csv'}")
-    story.run("request", "import", story.files / "roll.csv", "--contract", CONTRACT,
+    story.run("request", "import", CONTRACT, story.files / "roll.csv",
               "--event=assess",
               "--arg=kind=land", f"--arg=base_day={new_year}", *import_options, party=OFFICE)
 

@@ -32,6 +32,7 @@ struct option {
 struct given {
     const struct command_table *table;
     const struct command *command;
+    const char *contract; /* of a usage that begins with CONTRACT FILE; or NULL */
     const char *arguments[ARGUMENTS_MAX];
     size_t argument_count;
     struct {

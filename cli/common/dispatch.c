@@ -8,7 +8,6 @@
 
 #include "base/require.h"
 #include "base/version.h"
-#include "cli/common/alias.h"
 #include "cli/common/applications.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/help.h"
@@ -29,7 +28,6 @@ struct heading {
 
 struct match {
     const struct command *command;
-    const struct command_alias *alias; /* NULL: by its own name */
     size_t words;
 };
 
@@ -89,19 +87,13 @@ static const struct command *named(const struct command_table *table, const char
     return NULL;
 }
 
-/* The longest name counts, so `backup verify` is no backup into the folder `verify`. */
 static struct match find(const struct command_table *table, const struct heading *h)
 {
     char name[NAME_SIZE];
     for (size_t words = h->count; words > 0; words--) {
         const struct command *c = named(table, join_words(h, words, name));
         if (c != NULL) {
-            return (struct match){c, NULL, words};
-        }
-        for (const struct command_alias *a = COMMAND_ALIASES; a->alias != NULL; a++) {
-            if (strcmp(a->alias, name) == 0) {
-                return (struct match){named(table, a->command), a, words};
-            }
+            return (struct match){c, words};
         }
     }
     return (struct match){0};
@@ -125,9 +117,6 @@ static const char *nearest_command(const struct command_table *table, const stru
         }
         for (const struct noun *noun = table->nouns; noun->name != NULL; noun++) {
             suggestion_consider(&s, noun->name, noun->name);
-        }
-        for (const struct command_alias *a = COMMAND_ALIASES; a->alias != NULL; a++) {
-            suggestion_consider(&s, a->alias, a->command);
         }
         if (s.best != NULL && s.distance > 0) {
             return s.best;
@@ -163,10 +152,9 @@ static int explain_unknown(const struct command_table *table, const struct headi
 const struct option *command_option(const struct command *c, const char *name)
 {
     const struct option *tables[] = {c->options, COMMON_OPTIONS};
-    const char *current = alias_option(c->name, name);
     for (size_t t = 0; t < sizeof tables / sizeof *tables; t++) {
         for (const struct option *o = tables[t]; o->name != NULL; o++) {
-            if (strcmp(o->name, current != NULL ? current : name) == 0) {
+            if (strcmp(o->name, name) == 0) {
                 return o;
             }
         }
@@ -241,19 +229,21 @@ static int parse(struct given *g, const struct heading *h, size_t name_words)
     return code;
 }
 
-/* Where a usage begins with [CONTRACT] FILE, that argument is the command's --contract. */
-static int take_contract(struct given *g)
+/* Where a usage begins with a contract and files, sets the contract apart, so that the arguments
+ * are the files. With --print, a command only reads files. */
+static void take_contract(struct given *g)
 {
-    static const char USAGE[] = "[CONTRACT] FILE";
-    const char *first = g->argument_count > 1 ? g->arguments[0] : "/";
-    if (strncmp(g->command->arguments, USAGE, strlen(USAGE)) != 0 || given_has(g, "contract") ||
-        given_has(g, "print") || strchr(first, '/') != NULL || access(first, F_OK) == 0) {
-        return EXIT_DONE;
+    const struct bytes usage = bytes_text(g->command->arguments);
+    const bool is_needed = bytes_has_prefix(usage, bytes_text("CONTRACT FILE"));
+    const bool is_given = bytes_has_prefix(usage, bytes_text("[CONTRACT] FILE")) &&
+                          g->argument_count > 1 && !given_has(g, "print");
+    if (g->argument_count == 0 || !(is_needed || is_given)) {
+        return;
     }
+    g->contract = g->arguments[0];
     g->argument_count--;
     memmove((void *)g->arguments, (const void *)(g->arguments + 1),
             g->argument_count * sizeof *g->arguments);
-    return add_value(g, command_option(g->command, "contract"), first);
 }
 
 /* ---- running ---- */
@@ -280,13 +270,7 @@ static int run_match(const struct command_table *table, const struct heading *h,
         return complain_of_missing_applications(c->name);
     }
     struct given g = {.table = table, .command = c};
-    int code = parse(&g, h, m.words);
-    if (code == EXIT_DONE && m.alias != NULL && m.alias->implied != NULL) {
-        code = add_value(&g, command_option(c, m.alias->implied), "");
-    }
-    if (code == EXIT_DONE && m.alias == NULL) {
-        code = take_contract(&g);
-    }
+    const int code = parse(&g, h, m.words);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -294,6 +278,7 @@ static int run_match(const struct command_table *table, const struct heading *h,
         help_print_command(c);
         return EXIT_DONE;
     }
+    take_contract(&g);
     g.json = given_has(&g, "json");
     passphrase_file(given_value(&g, "passphrase-file"));
     if (g.argument_count < c->arguments_min || g.argument_count > c->arguments_max) {
@@ -348,7 +333,7 @@ static int run(const struct command_table *table, const char *const *line, size_
         return EXIT_DONE;
     }
     const struct match m = find(table, &h);
-    if (m.alias == NULL && has_word(&h, is_json)) {
+    if (has_word(&h, is_json)) {
         findings_keep();
     }
     if (h.count == 0 && count > 0 && !asked) {
@@ -361,11 +346,6 @@ static int run(const struct command_table *table, const char *const *line, size_
     }
     if (m.command == NULL) {
         return explain_unknown(table, &h, asked);
-    }
-    /* `backup` is a noun, and also the earlier name of `backup new`. */
-    if (asked && m.alias != NULL && h.count == 1 && is_noun(table, first) &&
-        help_print_group(table, first, stdout)) {
-        return EXIT_DONE;
     }
     return run_match(table, &h, m);
 }

@@ -1,7 +1,5 @@
 #include "cli/common/help.h"
 
-#include "cli/common/alias.h"
-
 #include <string.h>
 
 static const char ABOUT[] =
@@ -60,24 +58,9 @@ void help_print_command(const struct command *c)
     printf("\nexamples:\n%s", c->examples);
 }
 
-static bool name_begins_with(const char *name, const char *words)
-{
-    return strncmp(name, words, strlen(words)) == 0 && name[strlen(words)] == ' ';
-}
-
 static bool begins_with(const struct command *c, const char *words)
 {
-    return name_begins_with(c->name, words);
-}
-
-static bool alias_begins_with(const struct command *c, const char *words)
-{
-    for (const struct command_alias *a = COMMAND_ALIASES; a->alias != NULL; a++) {
-        if (name_begins_with(a->alias, words) && strcmp(a->command, c->name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return strncmp(c->name, words, strlen(words)) == 0 && c->name[strlen(words)] == ' ';
 }
 
 static const char NOT_BUILT[] = "(not in a build of the ledger alone)";
@@ -88,19 +71,13 @@ static void print_summary(const struct command *c, FILE *to)
     fprintf(to, "  %-25s  %.*s\n", c->name, (int)strcspn(summary, "\n"), summary);
 }
 
-/* An earlier group, such as `rules`, lists today's names of its commands. */
 bool help_print_group(const struct command_table *table, const char *words, FILE *to)
 {
-    bool current = false;
     bool any = false;
     for (size_t i = 0; table->commands[i] != NULL; i++) {
-        current = current || begins_with(table->commands[i], words);
-    }
-    for (size_t i = 0; table->commands[i] != NULL; i++) {
-        if ((current ? begins_with : alias_begins_with)(table->commands[i], words)) {
+        if (begins_with(table->commands[i], words)) {
             if (!any) {
-                fprintf(to, "usage: concordat %s%sCOMMAND [arguments] [options]\n\n",
-                        current ? words : "", current ? " " : "");
+                fprintf(to, "usage: concordat %s COMMAND [arguments] [options]\n\n", words);
             }
             print_summary(table->commands[i], to);
             any = true;
@@ -149,7 +126,7 @@ void help_print_all(const struct command_table *table)
          "For options and examples, see `concordat NOUN VERB --help` or\n"
          "`man concordat-NOUN-VERB`. The options of all commands may stand anywhere.\n"
          "--dry-run previews a command, --out names its output file, and a contract is\n"
-         "its first argument. The spellings of earlier releases keep working.");
+         "its first argument.");
     for (const struct noun *noun = table->nouns; noun->name != NULL; noun++) {
         if (noun->heading != NULL) {
             printf("\n%s:\n", noun->heading);

@@ -1,4 +1,4 @@
-/* Requests of institutions: events of the reserved contract `ledger` (docs/FORMATS.md). */
+/* Requests of institutions: events of the reserved contract `ledger` (docs/reference/formats/governance.md). */
 #ifndef CLI_GOVERN_H
 #define CLI_GOVERN_H
 

@@ -186,7 +186,7 @@ struct concordat_request *concordat_prepare(struct concordat_ledger *ledger,
                                             const struct concordat_options *options,
                                             struct concordat_error **error);
 
-/* A request from its bytes, also from another library's or from `concordat submit --save`. */
+/* A request from its bytes, also from another library's or from `concordat submit --out`. */
 struct concordat_request *concordat_restore(struct concordat_ledger *ledger, const void *bytes,
                                             size_t size, struct concordat_error **error);
 

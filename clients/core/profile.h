@@ -20,7 +20,7 @@ enum { PROFILE_NODES_MAX = 16, PROFILE_CAS_MAX = 32, PROFILE_KEYS_MAX = 256 };
 
 struct profile_node {
     const char *name, *address;
-    const char *institution, *gateway; /* for browsers (docs/GATEWAY.md), of `written`; or NULL */
+    const char *institution, *gateway; /* for browsers, of `written`; or NULL */
 };
 
 struct profile_key {

@@ -15,7 +15,7 @@ from .settings import PARTY, Settings, read_parties
 RENEW_DAYS = 180  # when the node's alarm begins
 REVOCATION_LEVEL = 2
 # The spellings that all releases know: `deploy/lab up --build` may name an earlier one.
-NEW_CERTIFICATE, NEW_KEY = ("keygen", "client"), ("keygen", "party")
+NEW_CERTIFICATE, NEW_KEY = ("certificate", "new"), ("key", "new")
 PARTIES_MAX = 64  # of one certificate
 REGISTRAR_KEY = "gateway/registrar/officer.key"
 PUBLIC_KEY = "gateway/public.key"

@@ -67,7 +67,7 @@ def party_options(lab: Lab, name: str, args: Namespace) -> list[str]:
 
 def make_officer(lab: Lab, name: str, args: Namespace) -> None:
     folder = lab.path(name, "client")
-    run([lab.facts["concordat"], "keygen", "client", "lab", "--officer", "--dir", folder,
+    run([lab.facts["concordat"], "certificate", "new", "lab", "--officer", "--dir", folder,
          *party_options(lab, name, args), "--institution-dir", lab.path(name, "keys")])
     for ending in ("crt", "key"):
         os.replace(f"{folder}/officer.{ending}", f"{folder}/client.{ending}")
@@ -78,21 +78,21 @@ def make_keys(lab: Lab, origin: str, args: Namespace) -> None:
     for name in lab.institutions():
         keys = lab.path(name, "keys")
         os.makedirs(lab.path(name), mode=0o700)
-        run([cli, "keygen", "institution", name, "--origin", origin, "--dir", keys,
+        run([cli, "institution", "keygen", name, "--origin", origin, "--dir", keys,
              "--officer", "officer"])
-        run([cli, "keygen", "client", "lab", "--institution-dir", keys,
+        run([cli, "certificate", "new", "lab", "--institution-dir", keys,
              *party_options(lab, name, args), "--dir", lab.path(name, "client")])
     for name in lab.nodes():
         if name != lab.owner(name):  # a second node's folder is configured like a first one's
             os.makedirs(lab.path(name), mode=0o700)
             for shared in ("keys", "client"):
                 os.symlink(os.path.join("..", lab.owner(name), shared), lab.path(name, shared))
-        run([cli, "keygen", "node", name, "--institution-dir", lab.path(name, "keys"),
+        run([cli, "node", "keygen", name, "--institution-dir", lab.path(name, "keys"),
              "--dir", lab.path(name, "node"),
              "--host", lab.node(name)["client"].rpartition(":")[0], "--host", "localhost"])
     os.makedirs(lab.path("parties"), mode=0o700)
     for party in PARTIES:
-        run([cli, "keygen", "party", party, "--out", lab.path("parties", party + ".key")])
+        run([cli, "key", "new", party, "--out", lab.path("parties", party + ".key")])
     if reads_all(args):
         make_officer(lab, lab.hosts()[0], args)
 
@@ -123,7 +123,7 @@ def make_genesis(lab: Lab, origin: str, args: Namespace) -> str:
     if args.strict_reads:
         spec["strict_reads"] = True
     write_json(lab.path("genesis.json"), spec)
-    out = run([cli, "genesis", "create", "--from", lab.path("genesis.json"),
+    out = run([cli, "genesis", "new", "--from", lab.path("genesis.json"),
                "--out", lab.path("genesis.bin"), "--json"])
     for name in lab.institutions():
         run([cli, "genesis", "sign", lab.path("genesis.bin"), "--institution", name,

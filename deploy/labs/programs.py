@@ -29,13 +29,13 @@ def binary(build: str, name: str) -> str:
 
 def knows_levels(cli: str) -> bool:
     """The first release does not: it founds at level 1, and refuses a description that says so."""
-    return "--level" in run([cli, "genesis", "create", "--help"])
+    return "--level" in run([cli, "genesis", "new", "--help"])
 
 
 def default_level(cli: str) -> int:
     """The level at which this command founds a ledger unless it is told otherwise."""
-    options = run([cli, "genesis", "create", "--help"])
+    options = run([cli, "genesis", "new", "--help"])
     stated = re.search(r"--level N\s.*?default:?\s+(\d+)", options, re.S)
     if "--level" in options and not stated:
-        raise Failure("`concordat genesis create --help` names no default level; pass --level")
+        raise Failure("`concordat genesis new --help` names no default level; pass --level")
     return int(stated.group(1)) if stated else 1

@@ -30,7 +30,7 @@ static const struct job JOBS[] = {
         {"iban", JOB_TEXT, 0},
         {"prefix", JOB_WORD, 0},
     }},
-    {"directory-names", JOB_ANYBODY, "directory names --json", {
+    {"directory-names", JOB_ANYBODY, "directory list-names --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"lists", JOB_LISTS, 0},
         {"reader", JOB_PARTY, 0},
@@ -38,12 +38,12 @@ static const struct job JOBS[] = {
         {"party", JOB_TEXT, JOB_MANY},
     }},
     {"directory-check", JOB_MANAGERS, "directory check --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED},
-        {"contract", JOB_WORD, 0},
     }},
-    {"directory-store", JOB_MANAGERS, "directory store --json --unsigned out/requests.jsonl", {
+    {"directory-store", JOB_MANAGERS, "directory store --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
         {"owner", JOB_PARTY, JOB_NEEDED},
         {"register", JOB_FLAG, 0},
         {"checker", JOB_WORD, 0},
@@ -73,13 +73,13 @@ static const struct job JOBS[] = {
         {"revert-account", JOB_FLAG, 0},
         {"dry-run", JOB_FLAG, 0},
     }},
-    {"directory-forget", JOB_MANAGERS, "directory forget --json --unsigned out/requests.jsonl", {
+    {"directory-forget", JOB_MANAGERS, "directory forget --json --out out/requests.jsonl", {
         {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED | JOB_WRITES},
         {"owner", JOB_PARTY, JOB_NEEDED},
         {"force", JOB_FLAG, 0},
     }},
-    {"directory-waiting", JOB_ANYBODY, "directory waiting --json", {
+    {"directory-waiting", JOB_ANYBODY, "directory list-waiting --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"reader", JOB_PARTY, JOB_NEEDED},
         {"payee", JOB_WORD, 0},
@@ -97,11 +97,11 @@ static const struct job JOBS[] = {
         {"document", JOB_TEXT, JOB_NEEDED},
     }},
     {"directory-get", JOB_MANAGERS, "directory check --copy-to out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
-        {"contract", JOB_WORD, JOB_NEEDED},
     }},
     {"status", JOB_STAFF, "status --json --history", {{0}}},
-    {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
+    {"proposal", JOB_ANYBODY, "proposal show --json --no-backtest", {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
     {"contract-text", JOB_ANYBODY, "contract show --text --json", {
@@ -109,7 +109,7 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, JOB_NEEDED},
         {"presentation", JOB_LABELS, 0},
     }},
-    {"bill", JOB_ANYBODY, "bill --json --out out", {
+    {"bill", JOB_ANYBODY, "invoice write --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"member", JOB_PARTY, JOB_NEEDED},
@@ -118,7 +118,7 @@ static const struct job JOBS[] = {
         {"draft", JOB_FLAG, 0},
         {"presentation", JOB_LABELS, 0},
     }},
-    {"invoice", JOB_ANYBODY, "bill --json --out out", {
+    {"invoice", JOB_ANYBODY, "invoice write --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"number", JOB_TEXT, JOB_NEEDED},
         {"member", JOB_PARTY, JOB_NEEDED},
@@ -129,9 +129,9 @@ static const struct job JOBS[] = {
     {"party-export", JOB_ANYBODY, "party export --json --no-access-log --out out/export.jsonl", {
         {"directory", JOB_LISTS, 0},
     }},
-    {"import-readings", JOB_MANAGERS, "import readings --json --unsigned out/requests.jsonl", {
+    {"import-readings", JOB_MANAGERS, "community import readings --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"meter", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
-        {"contract", JOB_WORD, JOB_NEEDED},
         {"points", JOB_FILE, JOB_STORED},
         {"stored", JOB_FLAG, JOB_ENABLES_STORED},
         {"unit", JOB_WORD, 0},
@@ -151,9 +151,9 @@ static const struct job JOBS[] = {
         {"leave-out", JOB_TEXT, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
     }},
-    {"import-members", JOB_MANAGERS, "import members --json --unsigned out/requests.jsonl", {
+    {"import-members", JOB_MANAGERS, "community import members --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_NEEDED},
         {"same-person", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
@@ -180,8 +180,8 @@ static const struct job JOBS[] = {
         {"same-person", JOB_TEXT, JOB_MANY},
     }},
     {"import-prices", JOB_MANAGERS, "community import prices --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"prices", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
-        {"contract", JOB_WORD, JOB_NEEDED},
         {"points", JOB_FILE, 0},
         {"schedule", JOB_TEXT, 0},
         {"from", JOB_WORD, 0},
@@ -219,9 +219,9 @@ static const struct job JOBS[] = {
         {"older-than", JOB_WORD, 0},
         {"replace", JOB_FLAG, 0},
     }},
-    {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
+    {"import-list", JOB_MANAGERS, "request import --json --split --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_NEEDED | JOB_READS},
         {"event", JOB_WORD, JOB_NEEDED},
         {"as", JOB_PARTY, 0},
         {"column", JOB_TEXT, JOB_MANY},
@@ -239,7 +239,7 @@ static const struct job JOBS[] = {
         {"drop-pending", JOB_FLAG, 0},
         {"repair", JOB_FLAG, 0},
     }},
-    {"bills", JOB_MANAGERS, "bill --json --out out --html out/all.html "
+    {"bills", JOB_MANAGERS, "invoice write --json --out out --html out/all.html "
                             "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
@@ -252,7 +252,7 @@ static const struct job JOBS[] = {
         {"reissue", JOB_FLAG, 0},
         {"presentation", JOB_LABELS, 0},
     }},
-    {"invoices", JOB_MANAGERS, "bill --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
+    {"invoices", JOB_MANAGERS, "invoice write --json --pdf out/all.pdf --xlsx out/invoices.xlsx "
                                "--csv out/lines.csv --journal out/journal.csv "
                                "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
@@ -273,7 +273,7 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, 0},
         {"draft", JOB_FLAG, 0},
     }},
-    {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out "
+    {"invoice-mail", JOB_MANAGERS, "invoice write --json --out out --mail out "
                                    "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
@@ -283,7 +283,7 @@ static const struct job JOBS[] = {
         {"member", JOB_WORD, JOB_MANY},
         {"presentation", JOB_LABELS, 0},
     }},
-    {"letters", JOB_MANAGERS, "letters --json --pdf out/letters.pdf "
+    {"letters", JOB_MANAGERS, "letter write --json --pdf out/letters.pdf "
                               "--unsigned out/requests.jsonl", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
@@ -314,7 +314,7 @@ static const struct job JOBS[] = {
         {"owner", JOB_PARTY, JOB_NEEDED},
         {"undo", JOB_FLAG, 0},
     }},
-    {"letter", JOB_ANYBODY, "letters --json --out out", {
+    {"letter", JOB_ANYBODY, "letter write --json --out out", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT},
@@ -323,28 +323,28 @@ static const struct job JOBS[] = {
         {"lang", JOB_WORD, JOB_NEEDED},
         {"presentation", JOB_LABELS, 0},
     }},
-    {"statement", JOB_ANYBODY, "letters statement --json --out out", {
+    {"statement", JOB_ANYBODY, "letter write statement --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_WORD, JOB_ARGUMENT},
         {"to", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
-    {"tax-notice", JOB_ANYBODY, "letters tax-notice --json --out out", {
+    {"tax-notice", JOB_ANYBODY, "letter write tax-notice --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
         {"to", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
-    {"remittance", JOB_ANYBODY, "letters remittance --json --out out", {
+    {"remittance", JOB_ANYBODY, "letter write remittance --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
         {"to", JOB_PARTY, JOB_NEEDED},
         {"list-of", JOB_OWNER, 0},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
-    {"invitation-letters", JOB_MANAGERS, "letters invitation --json --pdf out/letters.pdf", {
+    {"invitation-letters", JOB_MANAGERS, "letter write invitation --json --pdf out/letters.pdf", {
         {"codes", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT},
         {"people", JOB_FILE, JOB_STORED},
@@ -399,7 +399,7 @@ static const struct job JOBS[] = {
         {"who", JOB_TEXT, JOB_ARGUMENT | JOB_MANY},
         {"reason", JOB_WORD, 0},
     }},
-    {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {
+    {"bank-import", JOB_MANAGERS, "bank import --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"statement", JOB_FILE, JOB_ARGUMENT | JOB_MANY},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
@@ -470,7 +470,7 @@ static const struct job JOBS[] = {
         {"monthly-fee", JOB_WORD, 0},
         {"shares", JOB_WORD, 0},
     }},
-    {"community-books", JOB_MANAGERS, "community books --json --summary --out out", {
+    {"community-books", JOB_MANAGERS, "community report --json --summary --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"period", JOB_WORD, JOB_ARGUMENT},
         {"from", JOB_WORD, 0},
@@ -488,7 +488,7 @@ static const struct job JOBS[] = {
         {"through", JOB_WORD, 0},
         {"lang", JOB_WORD, 0},
     }},
-    {"community-close", JOB_MANAGERS, "community close --json --unsigned out/requests.jsonl", {
+    {"community-close", JOB_MANAGERS, "community close --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"strict", JOB_FLAG, 0},

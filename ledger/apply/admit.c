@@ -60,7 +60,7 @@ static err try_change(const struct ledger *l, const struct request *request,
     ret->is_control = control_block_required(body);
     if (ret->is_control && recovery_asked(body)) {
         return err_fail(reterr, ERR_DENIED,
-                        "a recovery is for new nodes: begin them with `concordat recover start`");
+                        "a recovery is for new nodes: begin them with `concordat recovery start`");
     }
     if (ret->is_control) {
         TRY(govern_would_accept(l, request, reterr));

@@ -83,7 +83,7 @@ static err find_request(struct telling *t, struct errtext *reterr)
     if (origin->stub != NULL) {
         return err_fail(reterr, ERR_NOT_FOUND,
                         "the request of record %llu was erased, and how it was judged went with "
-                        "it; `concordat watch --from %llu` shows its outcome",
+                        "it; `concordat ledger watch --from %llu` shows its outcome",
                         (unsigned long long)r->position, (unsigned long long)r->position);
     }
     const struct envelope *envelope = origin->envelope;
@@ -131,7 +131,7 @@ static err differs(const struct telling *t, struct errtext *reterr)
 {
     return err_fail(reterr, ERR_CORRUPT,
                     "what this node keeps of record %llu does not give the recorded hashes: its "
-                    "state is damaged; `concordat outcome` still tells what was decided",
+                    "state is damaged; `concordat request show` still tells what was decided",
                     (unsigned long long)t->ret->record.record.position);
 }
 
@@ -273,7 +273,7 @@ err ledger_explain(const struct ledger *l, uint64_t position, struct arena *a,
     if (bytes_equal(found.record.record.contract, bytes_text(GOVERNANCE_CONTRACT))) {
         return err_fail(reterr, ERR_NOT_FOUND,
                         "record %llu is an action of the institutions: it has no trace; "
-                        "`concordat watch --from %llu` shows its outcome",
+                        "`concordat ledger watch --from %llu` shows its outcome",
                         (unsigned long long)position, (unsigned long long)position);
     }
     TRY(tell(&t, reterr));

@@ -6,7 +6,7 @@
 #include <assert.h>
 #include <stdint.h>
 
-/* ---- requests and blocks: sizes nest (docs/ARCHITECTURE.md, "Blocks and sizes") ---- */
+/* ---- requests and blocks: sizes nest (architecture.md, "Blocks and sizes") ---- */
 enum {
     ARGS_BYTES_MAX = 256 << 10, /* arguments of one event: a day of readings of 150 members fits */
     BODY_BYTES_MAX = 1 << 20,   /* signed body: one leader round trip of a 1 Gbit/s link, 8 ms */
@@ -43,9 +43,9 @@ static_assert(PEER_FRAME_BYTES_MAX < GRPC_MESSAGE_BYTES_MAX, "and that a gRPC me
 
 /* ---- the network of institutions ---- */
 enum {
-    INSTITUTIONS_MIN = 3, /* founding needs three voters (trap T14b, docs/ARCHITECTURE.md) */
-    INSTITUTIONS_MAX = 7, /* more voters only cost latency */
-    NODES_MAX = 16,       /* voters, standbys and the ones being replaced */
+    INSTITUTIONS_MIN = 3,     /* founding needs three voters (trap T14b, raft-pitfalls.md) */
+    INSTITUTIONS_MAX = 7,     /* more voters only cost latency */
+    NODES_MAX = 16,           /* voters, standbys and the ones being replaced */
     BLOCKS_IN_FLIGHT_MAX = 8, /* to one follower: 8 MiB, under a heartbeat at 1 Gbit/s */
 };
 
@@ -262,12 +262,12 @@ enum {
 #define DISK_HAND_OVER_NS (UINT64_C(5) * 1000000000)  /* between two tries, so that none flaps */
 #define FAIL_HAND_OVER_NS (UINT64_C(200) * 1000000)   /* a leader that must stop waits this long */
 enum {
-    DISK_LOW_MIB = 512,  /* default: eight log segments and some state */
+    DISK_LOW_MIB = 512,     /* default: eight log segments and some state */
     SCRUB_PERIOD_S = 86400, /* default: damage is a day old at most */
-    MEMORY_MIB = 512,    /* a node with the usual caches stays below, with millions of accounts */
-    MEMORY_MIB_MIN = 192, /* least that a node is cut to: see docs/OPERATING.md */
-    SCRUB_RATE_MIB = 8,  /* default, a second: a tenth of a slow disk; 28 GiB an hour */
-    DISK_STOP_MIB = 192, /* default: one segment made in advance and one table being merged */
+    MEMORY_MIB = 512,     /* a node with the usual caches stays below, with millions of accounts */
+    MEMORY_MIB_MIN = 192, /* least that a node is cut to: see configuration.md */
+    SCRUB_RATE_MIB = 8,   /* default, a second: a tenth of a slow disk; 28 GiB an hour */
+    DISK_STOP_MIB = 192,  /* default: one segment made in advance and one table being merged */
 };
 
 static_assert((int)ENVELOPE_BYTES_MAX < (int)SIMULATE_BYTES_MAX, "an envelope can be tried");

@@ -1,5 +1,5 @@
 /* Canonical effects, which are positional lists, as JSON objects with named fields
- * (docs/reference/watch-entries.md). Never recorded or hashed. Pure; any thread. */
+ * (docs/reference/clients.md). Never recorded or hashed. Pure; any thread. */
 #ifndef RULES_HOST_NAMED_EFFECTS_H
 #define RULES_HOST_NAMED_EFFECTS_H
 

@@ -11,7 +11,7 @@
  *      node replaces it, that one must be level first: then the ledger has a voter less only for a
  *      moment. The dead one goes before its successor votes, because it would count against the
  *      larger quorum, and because the present voters must be able to elect with the new one (trap
- *      T14b of docs/ARCHITECTURE.md)
+ *      T14b of docs/internals/raft-pitfalls.md)
  *   4. a standby that is wished as voter and is level gets its vote
  *   5. a voter that answers and is not wished any more loses its vote, its successor having one. A
  *      leader hands over before it is its own turn (trap T4)

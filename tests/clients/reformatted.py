@@ -50,7 +50,7 @@ def bank_export(bench, contract):
         "used": [{"meter": "bakery", "energy": "3100 kWh"}]}))
     desk.submit(OWN, ("close", {"period": str(month)}))
     # Only its role makes the tax office known.
-    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
                     "--except", "tax.office")
     exported = json.loads(done.stdout)
     files = []

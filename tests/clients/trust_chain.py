@@ -129,7 +129,7 @@ def visit(bench, client, profile, seconds=PATIENCE):
         "python": [[sys.executable, "returning.py", profile, str(seconds)]],
         "node": [["node", "returning.mjs", profile, str(seconds)]],
         "cli": [[bench.cli, *words, "--profile", profile] for words in (
-            [*PAY, "--deadline", str(seconds)], ["explain", KEPT],
+            [*PAY, "--deadline", str(seconds)], ["request", "explain", KEPT],
             ["receipt", "get", "--position", KEPT, "--out", "receipt"],
             ["ledger", "get-policy", "--verified", "--out", "policy"],
             ["receipt", "verify", "receipt", "--policy", "policy"])]}
@@ -170,7 +170,7 @@ def change_members(ops):
     """Four institutions need three signatures, but the tree head after a departure only two."""
     origin = json.loads(Path("cli.json").read_text())["origin"]
     ops.run("institution", "keygen", "harbour", "--origin", origin, "--dir", "harbour")
-    ops.run("institution", "add", "harbour", "--authority", "harbour/ca.crt", "--governance-key",
+    ops.run("institution", "add", "harbour", "--ca", "harbour/ca.crt", "--governance-key",
             "harbour/governance.key.pub")
     ops.settle()
     ops.run("ledger", "get-policy", "--verified", profile="cli.json")

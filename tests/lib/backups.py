@@ -8,8 +8,8 @@ def files_of(folder):
 
 
 def take(bench, node, folder, *options, rate=4096):
-    return bench.json("backup", folder, "--config", bench.lab.path(node, "node.yaml"), "--rate",
-                      str(rate), *options)
+    return bench.json("backup", "new", folder, "--config", bench.lab.path(node, "node.yaml"),
+                      "--rate", str(rate), *options)
 
 
 def verify(bench, folder, *options, code=0):

@@ -51,7 +51,7 @@ class Desk:
                               people or self.people, **options)
 
     def export(self, *arguments: str, out: str = "out", **options: Any) -> Any:
-        return json.loads(self.run("export", "--due", str(self.day),
+        return json.loads(self.run("ledger", "export", "--due", str(self.day),
                                    "--out", self.path(out), "--json", *arguments, **options).stdout)
 
     def book(self, *arguments: str, **options: Any) -> Any:

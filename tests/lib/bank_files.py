@@ -59,5 +59,5 @@ def withdraw_all(desk: Desk) -> None:
 
 
 def warnings(desk: Desk, *options: str, **settings: Any) -> str:
-    return str(desk.run("export", "--due", str(desk.day), "--dry-run", *options,
+    return str(desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", *options,
                         **settings).stderr)

@@ -57,10 +57,10 @@ def rejected_files(desk: Desk) -> None:
     report = rejection(desk, first["batch"], reason="FF01")
     before = desk.records()
     desk.book(report, "--dry-run")
-    desk.book(report, "--unsigned", desk.path("withdrawals"))
+    desk.book(report, "--out", desk.path("withdrawals"))
     equal(desk.records(), before, "a preview withdraws nothing")
     equal([e["action"] for e in json.loads(read(desk.path("withdrawals")))["events"]],
-          ["bank_withdraw"] * 2, "--unsigned writes the withdrawals")
+          ["bank_withdraw"] * 2, "--out writes the withdrawals")
     equal(states(desk.book()), [("bakery", "withdrawn"), ("home", "withdrawn")],
           "the next import withdraws what was never signed")
     [second] = desk.export("--only", "collect")["batches"]

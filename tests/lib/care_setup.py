@@ -38,7 +38,7 @@ class Care:
         self.bench = bench
         self.texts = {}
         self.calls = 0
-        self.said = []  # to care.pgb, as `rules run` reads it, but for the times
+        self.said = []  # to care.pgb, as `contract run` reads it, but for the times
         self.changed = set(READ)  # tables of others that it may see anew
         self.decided = {}  # the position of a decision by its name in LETTERS
 

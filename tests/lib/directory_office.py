@@ -40,12 +40,12 @@ class Office:
         return json.loads(self.run(*words, "--json", by=by, code=code).stdout)
 
     def store(self, *options: object, file: Path | None = None) -> Any:
-        return self.json("directory", "store", file or self.file, "--contract", SOLAR, *options)
+        return self.json("directory", "store", SOLAR, file or self.file, *options)
 
     def refusal(self, file: Path, *options: object, code: int) -> str:
         """Why a file is not stored."""
         before = self.files()
-        done = self.run("directory", "store", file, "--contract", SOLAR, *options, code=code)
+        done = self.run("directory", "store", SOLAR, file, *options, code=code)
         assert self.files() == before, "a refused list changed the folder"
         return str(done.stderr)
 

@@ -55,7 +55,7 @@ def make_leader(bench, name):
 
 def add_party(bench, name, officer, node, *options, code=0):
     key = bench.lab.path("parties", name + ".key")
-    bench.run("keygen", "party", name, "--out", key)
+    bench.run("key", "new", name, "--out", key)
     bench.run("party", "add", name, "--key", key + ".pub", "--as", f"{officer}.officer",
               "--node", node, *options, code=code)
 
@@ -131,7 +131,7 @@ def ignoring_leader_is_removed(bench, liar):
     keys = bench.lab.path("newcomer")
     bench.run("institution", "keygen", "newcomer", "--origin", harness.lab_module.ORIGIN, "--dir",
               keys)
-    said = bench.run("institution", "add", "newcomer", "--authority", f"{keys}/ca.crt",
+    said = bench.run("institution", "add", "newcomer", "--ca", f"{keys}/ca.crt",
                      "--governance-key", f"{keys}/governance.key.pub", "--key",
                      f"{honest[0]}={bench.lab.path(honest[0], 'keys', 'governance.key')}",
                      code=1).stderr

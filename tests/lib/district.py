@@ -71,7 +71,7 @@ class District(Town):
     def certificate(self, institution, name, *options):
         """Its path in the lab, without ending."""
         lab = self.bench.lab
-        self.bench.run("keygen", "client", name, "--dir", lab.path(name), "--institution-dir",
+        self.bench.run("certificate", "new", name, "--dir", lab.path(name), "--institution-dir",
                        lab.path(institution, "keys"), *options)
         return f"{name}/{'officer' if '--officer' in options else 'client'}"
 

@@ -6,7 +6,7 @@ import fixtures
 from harness import wait_for
 
 DAY = 86400
-LASTING = ("balance", "rows")
+LASTING = (["account", "show"], ["row", "list"])
 
 
 class Fixture:
@@ -31,7 +31,7 @@ class Fixture:
                                "--arg=amount=1.00 EUR")["outcomes"][0]["position"]
 
     def lasting_answers(self):
-        commands = [one["command"] for one in self.said["asked"] if one["command"][0] in LASTING]
+        commands = [one["command"] for one in self.said["asked"] if one["command"][:2] in LASTING]
         return {" ".join(command): [{key: value for key, value in line.items() if key != "at"}
                                     for line in self.bench.lines(*command)]
                 for command in commands}
@@ -67,5 +67,5 @@ def save_proofs(bench):
     taken = backups.take(bench, bench.nodes[0], bench.lab.path("pruned-backups"))["backup"]
     bench.run("ledger", "export", bench.lab.path("export"), taken)
     bench.run("ledger", "get-policy", "--out", bench.lab.path("proofs", "pruned.policy"))
-    bench.run("statement", "transfer.roquefort/wallet[lea]", "--prove",
+    bench.run("statement", "show", "transfer.roquefort/wallet[lea]", "--prove",
               bench.lab.path("proofs", "pruned.statement"))

@@ -12,6 +12,9 @@ import harness
 import process_clock
 
 PLACE = ("127.77.144.1", 7100)
+# The commands of said.json, as they are called today.
+RENAMED = {"balance": "account show", "explain": "request explain", "rows": "row list",
+           "statement": "statement show", "trial-balance": "account check", "watch": "ledger watch"}
 
 
 def alone():
@@ -31,6 +34,9 @@ def extract(bench, path, folder):
         tar.extraction_filter = lambda member, _: member  # modes as they were: keys are private
         tar.extractall(folder)
     said = json.loads(read(os.path.join(folder, "said.json")))
+    for command in (asked["command"] for asked in said.get("asked", ())):
+        if command[1:2] != ["show"]:
+            command[:1] = RENAMED.get(command[0], command[0]).split()
     clock = process_clock.Clock(bench, 0)
     clock.ahead = said["made"] + 60 - int(time.time())
     clock.set(clock.ahead)

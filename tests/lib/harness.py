@@ -89,7 +89,7 @@ def skip_part(part, reason):
 def real_readings():
     """The path of a real community's meter readings, which are third-party data."""
     name = "data/energy/at_eeg28_15min_2022q4.csv"
-    source = "converted from github.com/eegfaktura/eegfaktura-energystore (docs/TESTING.md)"
+    source = "converted from github.com/eegfaktura/eegfaktura-energystore (testing.md)"
     if not os.environ.get("CONCORDAT_SHARED"):
         raise Skip(f"CONCORDAT_SHARED is not set; its {name} is {source}")
     path = os.path.join(os.environ["CONCORDAT_SHARED"], name)
@@ -205,7 +205,7 @@ class Bench:
         """A profile of an officer who reads everything at this node, by default the first."""
         node = node or self.nodes[0]
         folder = self.lab.path(node, "reviewer")
-        self.run("keygen", "client", "reviewer", "--officer", "--force", "--dir", folder,
+        self.run("certificate", "new", "reviewer", "--officer", "--force", "--dir", folder,
                  "--institution-dir", self.lab.path(node, keys))
         with open(self.lab.profile, encoding="utf-8") as f:
             profile = json.load(f)
@@ -225,19 +225,19 @@ class Bench:
         for contract in contracts or sorted({c["name"] for c in self.lines("contract", "list")}):
             keys = [f"--key={name}={self.lab.path(name, 'keys', 'governance.key')}"
                     for name in self.lab.institutions()]
-            proposal = self.json("propose", "action", "sight_grant", "--arg=party=auditor",
+            proposal = self.json("proposal", "new", "action", "sight_grant", "--arg=party=auditor",
                                  f"--arg=contract={contract}", "--arg=place=*",
                                  f"--arg=until={until}", keys[0])["proposal"]
             for key in keys[1:len(keys) // 2 + 1]:
-                self.run("vote", str(proposal["number"]), "yes", key)
+                self.run("proposal", "vote", str(proposal["number"]), "yes", key)
         return self.auditor_profile
 
     def register_auditor(self):
         home = self.nodes[0]
         folder = self.lab.path(home, "auditor")
-        self.run("keygen", "client", "auditor", "--party", "auditor", "--dir", folder,
+        self.run("certificate", "new", "auditor", "--party", "auditor", "--dir", folder,
                  "--institution-dir", self.lab.path(home, "keys"))
-        self.run("keygen", "party", "auditor", "--out", f"{folder}/party.key")
+        self.run("key", "new", "auditor", "--out", f"{folder}/party.key")
         self.run("party", "add", "auditor", "--key", f"{folder}/party.key.pub", "--as",
                  f"{home}.officer")
         with open(self.lab.profile, encoding="utf-8") as f:
@@ -266,7 +266,7 @@ class Bench:
     def client(self):
         """The members of a profile for a plain client of the first node, who reads at any node."""
         folder = self.lab.path(self.nodes[0], "program")
-        self.run("keygen", "client", "program", "--force", "--dir", folder,
+        self.run("certificate", "new", "program", "--force", "--dir", folder,
                  "--institution-dir", self.lab.path(self.nodes[0], "keys"))
         return {"cert": f"{folder}/client.crt", "key": f"{folder}/client.key"}
 
@@ -275,7 +275,7 @@ class Bench:
         client's trial balance leaves out the families that it does not see whole."""
         node = node or self.nodes[0]
         profile = self.auditor_profile or self.officer(node=node)
-        trial = self.json("trial-balance", "--node", node, *options, profile=profile)
+        trial = self.json("account", "check", "--node", node, *options, profile=profile)
         assert not (self.auditor_profile and trial.get("sifted")), "the auditor lacks a grant"
         return trial
 

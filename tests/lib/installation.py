@@ -143,23 +143,23 @@ def found(desks):
     first = desks[0]
     for desk in desks:
         parties = "".join(f" --party {party}" for party in PARTIES[desk.name])
-        desk.must(f"concordat found keys {desk.name} --origin {ORIGIN} --host {desk.address}"
+        desk.must(f"concordat founding keygen {desk.name} --origin {ORIGIN} --host {desk.address}"
                   f" --officer anna --no-passphrase{parties}")
         mail(desk, f"founding/{desk.name}-founder.json", [first])
-    first.must("concordat found join founding/ville-founder.json energie-founder.json"
+    first.must("concordat founding join founding/ville-founder.json energie-founder.json"
                f" social-founder.json --zone Europe/Paris --contract {first.contracts}/solar.rules")
     mail(first, "genesis.bin", desks)
     for desk in desks:
-        desk.must("concordat found sign genesis.bin --yes")
+        desk.must("concordat founding sign genesis.bin --yes")
     for desk in desks:
         mail(desk, f"{desk.name}.sig", desks)
     for desk in desks:
-        desk.must("concordat found finish ville.sig energie.sig social.sig"
+        desk.must("concordat founding finish ville.sig energie.sig social.sig"
                   f" --listen {desk.address} --data {desk.data}"
                   f" --gateway https://ledger.{desk.name}.example")
         desk.keep()
         desk.environment["CONCORDAT_PROFILE"] = "founding/profile.json"
-    together(desks, f"concordat found check {first.etc}/node.yaml")
+    together(desks, f"concordat founding check {first.etc}/node.yaml")
     for desk in desks:
         desk.start()
     wait_well(desks)
@@ -174,7 +174,7 @@ def wait_well(desks, seconds=60):
 
 def check_bill(manager):
     """2,976 slots of 100 Wh at 0.12 EUR/kWh cost 35.712 EUR before fee and VAT."""
-    manager.must("concordat bill solar.roquefort 2026-07 --member c01 --csv c01.csv")
+    manager.must("concordat invoice write solar.roquefort 2026-07 --member c01 --csv c01.csv")
     lines = manager.must("cat c01.csv && rm c01.csv")
     check("35.71" in lines, f"the month is billed:\n{lines}")
 
@@ -188,15 +188,16 @@ def settle(ville, energie):
                    f" --arg meter={meter} --arg since=2026-07-01{price}")
     with open(os.path.join(energie.home, "july.csv"), "w", encoding="ascii") as f:
         f.write("ts,c01,c02,p01\n" + "".join(f"{start},100,50,200\n" for start in JULY))
-    energie.must("concordat import readings july.csv --contract solar.roquefort --as enedis")
+    energie.must("concordat community import readings solar.roquefort july.csv --as enedis")
     ville.must("concordat submit solar.roquefort close --as pmo.roquefort --arg period=2026-07-01")
     check_bill(ville)
     # An institution reads the accounts of the parties that it has registered.
-    ville.must("concordat keygen party c01 --out c01.key"
+    ville.must("concordat key new c01 --out c01.key"
                " && concordat party add c01 --key c01.key.pub --as ville.anna")
-    statement = ville.must("concordat statement 'solar.roquefort/origin[c01]'")
+    statement = ville.must("concordat statement show 'solar.roquefort/origin[c01]'")
     check("Wh" in statement, f"a statement: {statement.splitlines()[-1]}")
-    ville.must("concordat policy --out policy; concordat statement 'solar.roquefort/origin[c01]'"
+    ville.must("concordat ledger get-policy --out policy")
+    ville.must("concordat statement show 'solar.roquefort/origin[c01]'"
                " --prove c01.statement")
     proved = ville.must("concordat-verify statement c01.statement --policy policy")
     check(proved, f"concordat-verify: {proved.splitlines()[0]}")
@@ -225,7 +226,7 @@ def serve(desk):
     ask_gateway(desk, "health")
     nodes = json.loads(ask_gateway(desk, "profile.json"))["nodes"]
     check([node["gateway"] for node in nodes] == [f"https://ledger.{desk.name}.example"],
-          "a gateway runs with the files of `found finish` and reaches its node")
+          "a gateway runs with the files of `founding finish` and reaches its node")
 
 
 def confine(desk):
@@ -237,7 +238,7 @@ def confine(desk):
     desk.must(f"""set -e; install job_probe.sh {desk.probe}; cd founding/gateway; umask 077
         cp ../client/client.* .; cp ../institution/officer-anna.key registrar.key
         openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out credential.key
-        concordat keygen party checker; echo {token} >token
+        concordat key new checker; echo {token} >token
         echo '{json.dumps(registrar)}' >registrar.json
         sed -i /^desk:/d gateway.yaml
         printf '%s\\n' 'desk: {desk.probe}' 'registrar: registrar.json' \\
@@ -259,7 +260,7 @@ def use(desks):
     serve(social)
     confine(social)
     # Only an officer's certificate reads whole blocks.
-    ville.must("concordat export ./exported --profile founding/officer.json")
+    ville.must("concordat ledger export ./exported --profile founding/officer.json")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
                       os.path.join(harness.ROOT, "cli", "audit", "page", "verify.js")),
           "an export has its page")

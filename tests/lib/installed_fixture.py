@@ -103,7 +103,7 @@ def bill(place):
     for meter in CONSUMERS:
         place.run("submit", SOLAR, "admit", "--as", PARTY, f"--arg=meter={meter}")
     place.run("submit", SOLAR, "admit", "--as", PARTY, "--arg=meter=p01", "--arg=price=0.1 EUR/kWh")
-    place.run("import", "readings", readings, "--contract", SOLAR, "--as", GRID)
+    place.run("community", "import", "readings", SOLAR, readings, "--as", GRID)
     place.run("submit", SOLAR, "close", "--as", PARTY, "--arg=period=2026-07-01")
     place.run("invoice", "write", SOLAR, "2026-07", "--out", Path(place.bench.folder, "invoices"))
 

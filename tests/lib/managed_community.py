@@ -57,10 +57,10 @@ class Community:
 
     def settle(self, vat):
         self.fill_in()
-        done = self.run("community", "import", "members", self.list, "--contract", self.contract)
+        done = self.run("community", "import", "members", self.contract, self.list)
         check("not used" not in done.stderr, "every column of the blank list is understood")
-        self.run("community", "import", "readings", self.home / "october.csv",
-                 "--contract", self.contract, "--points", self.list, "--as", self.manager)
+        self.run("community", "import", "readings", self.contract, self.home / "october.csv",
+                 "--points", self.list, "--as", self.manager)
         self.run("submit", self.contract, "close", "--as", self.manager, "--arg=period=2022-10-01")
         bills = self.run("invoice", "write", self.contract, "2022-10", "--people", self.list,
                          "--strict", "--out", self.home, "--json").stdout

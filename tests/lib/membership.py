@@ -77,7 +77,7 @@ class Machine:
         self.client, self.peer = harness.lab_module.free_ports(2, 0)
         self.folder = bench.lab.path(name)
         os.makedirs(self.folder, mode=0o700)
-        bench.run("keygen", "node", name, "--institution-dir", bench.lab.path(institution, keys),
+        bench.run("node", "keygen", name, "--institution-dir", bench.lab.path(institution, keys),
                   "--dir", os.path.join(self.folder, "node"), "--host", "127.0.0.1")
 
     def said(self):

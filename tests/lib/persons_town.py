@@ -96,7 +96,7 @@ class Town:
                   "--no-policy")  # the inferred permissions; policy_oracle.py covers policies
         bench.run("contract", "deploy", os.path.join(harness.HERE, "persons.rules"))
         for name in NODES:
-            bench.run("keygen", "client", "chief", "--officer", "--institution-dir",
+            bench.run("certificate", "new", "chief", "--officer", "--institution-dir",
                       bench.lab.path(name, "keys"), "--dir", bench.lab.path(name, "officer"))
         self.profile = json.loads(self.read("profile.json"))
         self.ledger_id = self.profile["ledger_id"]

@@ -85,7 +85,7 @@ class GatewayAsker:
 
 def party(bench, name, institution):
     key = os.path.join(bench.lab.folder, name + ".key")
-    bench.run("keygen", "party", name, "--out", key)
+    bench.run("key", "new", name, "--out", key)
     bench.run("party", "add", name, "--key", key + ".pub", "--as", institution + ".officer")
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)
@@ -99,7 +99,7 @@ def agree(bench, number, action, **arguments):
     def key(name):
         return f"{name}={bench.lab.path(name, 'keys', 'governance.key')}"
     words = [w for name, value in arguments.items() for w in ("--arg", f"{name}={value}")]
-    bench.run("propose", "action", action, *words, "--key", key("energie"))
-    bench.run("vote", str(number), "yes", "--key", key("ville"))
+    bench.run("proposal", "new", "action", action, *words, "--key", key("energie"))
+    bench.run("proposal", "vote", str(number), "yes", "--key", key("ville"))
     state = bench.json("proposal", "show", str(number))["state"]
     check(state == "executed", f"{action} {' '.join(arguments.values())}: {state}")

@@ -96,7 +96,7 @@ class Seller(Community):
         check("not used" not in self.admit().stderr, "every column of the blank list is understood")
 
     def admit(self, code=0):
-        return self.run("community", "import", "members", self.list, "--contract", self.contract,
+        return self.run("community", "import", "members", self.contract, self.list,
                         "--json", code=code)
 
     def load(self, readings, *more, code=0):
@@ -107,7 +107,7 @@ class Seller(Community):
             f"{local_time(t).isoformat()},{meter_id(m)},{wh(v[0]) * (m[0] == 'c')},"
             f"{wh(v[0]) * (m[0] == 'p')},{wh(v[1])}\n"
             for t, row in readings.items() for m, v in row.items()))
-        return self.run("community", "import", "readings", path, "--contract", self.contract,
+        return self.run("community", "import", "readings", self.contract, path,
                         *COLUMNS, *more, "--points", self.list, "--as", self.manager, "--unit=Wh",
                         "--json", "--stamped=start", "--plausible", code=code)
 

@@ -30,7 +30,7 @@ LISTS = f"directory/{SOLAR}"
 PEOPLE = f"{LISTS}/{MANAGER}.csv"
 SIGNED = ("--directory", "signed")
 SPLIT = ("--directory", "split")
-READINGS = ("import", "readings", "portal.csv", "--print")
+READINGS = ("community", "import", "readings", "portal.csv", "--print")
 STATEMENT = ("bank", "import", SOLAR, "statement.csv", "--people", PEOPLE, "--dry-run")
 
 
@@ -70,7 +70,7 @@ def render_contracts(bench, source):
     for name in DEPLOYED:
         bench.run("contract", "deploy", f"{name}.rules")
     key = "ville=" + bench.lab.path("ville", "keys", "governance.key")
-    proposal = bench.json("propose", "contract", "local.rules", "--key", key)["proposal"]
+    proposal = bench.json("proposal", "new", "contract", "local.rules", "--key", key)["proposal"]
     Path("proposal").write_text(str(proposal["number"]))
 
 
@@ -98,7 +98,8 @@ def certify(bench, since, until):
     submit(bench, AUTHORITIES.values(), "own.documents", "entitle", type="permit", who="boss",
            since=since, until=until)
     Path("permit.txt").write_text("Garage, 20 m²\n")
-    bench.run("certify", "own.documents", "permit.txt", "--as=boss", "--type=permit", "--id=PC-1")
+    bench.run("document", "certify", "own.documents", "permit.txt", "--as=boss", "--type=permit",
+              "--id=PC-1")
 
 
 def save_tables(bench, day):
@@ -151,7 +152,6 @@ def edit_and_post(bench):
     an open proposal. They have a directory of their own, so that `signed` keeps its form."""
     with contextlib.chdir(bench.lab.path("stored")):
         shutil.copytree("signed", "split")
-        bench.run("directory", "split-archive", SOLAR, *SPLIT)
         letter = bench.json("letter", "list-waiting", SOLAR, *SPLIT)["letters"][0]["document"]
         bench.run("letter", "mark-posted", SOLAR, letter, *SPLIT)
         bench.run("directory", "store", TRANSFER, "members.csv", *SPLIT, f"--owner={MANAGER}",
@@ -166,9 +166,9 @@ def record(bench, source):
     with contextlib.chdir(bench.lab.path("stored")):
         Path("backup.key").touch(0o600)
         Path("backup.key").write_text(os.urandom(32).hex())
-        bench.run("backup", "backups", "--config=../ville/node.yaml", "--key=backup.key")
+        bench.run("backup", "new", "backups", "--config=../ville/node.yaml", "--key=backup.key")
         bench.run("backup", "verify", "backups", "--key=backup.key")
-        bench.run("backup", "plain-backups", "--config=../ville/node.yaml")
+        bench.run("backup", "new", "plain-backups", "--config=../ville/node.yaml")
         mirror(bench, source)
     return read(bench)
 
@@ -213,7 +213,7 @@ def read(bench):
         return {
             **signed, **read_split(bench),
             "backup list": bench.json("backup", "list", "backups"),
-            "people list": bench.json("directory", "names", SOLAR, "--lists", LISTS,
+            "people list": bench.json("directory", "list-names", SOLAR, "--lists", LISTS,
                                       "--reader", MANAGER),
             "meter mapping": bench.run(*READINGS, "--mapping=portal.yaml").stdout,
             "bank mapping": bench.json(*statement, "--mapping=bank.yaml")["booked"],
@@ -234,8 +234,8 @@ def upgrade_contracts(bench, said):
                   "--settings=change.yaml", "--out", os.path.join(bench.folder, "next.rules"))
     check(len(rendered) > len(DEPLOYED), f"{len(rendered)} rendered contracts get a next version")
     for name in DEPLOYED:
-        lines = bench.lines("propose", "upgrades", name, effective, "--settings=change.yaml",
-                            f"--contract=own.{name}", "--dry-run")
+        lines = bench.lines("proposal", "new", "upgrades", name, effective,
+                            "--settings=change.yaml", f"--contract=own.{name}", "--dry-run")
         equal([line["state"] for line in lines], ["ready"], f"own.{name} can be upgraded")
 
 
@@ -243,7 +243,7 @@ def continue_backups(bench, said):
     for folder in (["backups", "--key=backup.key"], ["plain-backups"]):
         equal(bench.json("backup", "verify", *folder)["height"], said["head"]["height"],
               f"the release's backup in {folder[0]} is verified to its end")
-        bench.run("backup", *folder, "--config=../ville/node.yaml")
+        bench.run("backup", "new", *folder, "--config=../ville/node.yaml")
         check(bench.json("backup", "verify", *folder)["height"] > said["head"]["height"],
               "and so is the next one there")
 
@@ -300,9 +300,9 @@ def verify(bench, said, has_released_templates):
         continue_backups(bench, said)
         submit(bench, ["grid2"], "own.mandates", "check_card", hash=card_hash())
         Path("amended.txt").write_text("Garage, 24 m²\n")
-        amended = bench.json("certify", "own.documents", "amended.txt", "--as=boss",
+        amended = bench.json("document", "certify", "own.documents", "amended.txt", "--as=boss",
                              "--replaces=permit.txt.certificate")
         equal((amended["id"], amended["version"]), ("PC-1", 2), "a certificate is superseded")
         balance = f"{mirror(bench, harness.ROOT) / 100:.2f} EUR"
-        check(balance in bench.run("balance", f"{TRANSFER}/wallet[lea]").stdout,
+        check(balance in bench.run("account", "show", f"{TRANSFER}/wallet[lea]").stdout,
               f"the SQL mirror catches up to {balance}")

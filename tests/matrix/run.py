@@ -4,7 +4,7 @@
 Each build runs every events file of tests/vectors against its results byte for byte, and prints
 the digest of the same random events as every other
 build. It does so twice: with the two programs below, which need base, crypto and rules alone, and,
-unless --reduced is given, with the whole command: `concordat rules run`, built by meson.
+unless --reduced is given, with the whole command: `concordat contract run`, built by meson.
 
   gcc-O0 gcc-O2 clang-O0 clang-O2        as shipped and without optimisation
   gcc-asan clang-asan                    -O1 with AddressSanitizer and UBSan
@@ -33,7 +33,7 @@ BUILDS = {
 }
 REDUCED = ["gcc-O0", "clang-O2"]  # the suites run gcc-O2 and gcc-asan anyway
 FLAGS = ["-std=c23", "-D_GNU_SOURCE", "-fno-strict-aliasing", "-I" + ROOT, f"-I{ROOT}/lib"]
-# rules_vectors compares the very lines that `concordat rules run` prints: both call rules_run_line.
+# rules_vectors compares the very lines that `concordat contract run` prints: both call rules_run_line.
 PROGRAMS = {
     "vectors": ["tests/vectors/rules_test.c"],
     "property": ["tests/vectors/rules_property.c", "tests/vectors/rules_random.c"],
@@ -92,10 +92,10 @@ def build_command(name, folder, jobs):
 
 
 def run_command(program):
-    """Every case through `rules run`; how many, all of them the same bytes."""
+    """Every case through `contract run`; how many, all of them the same bytes."""
     found = cases()
     for text, events, results in found:
-        out = command([program, "rules", "run", text, events])
+        out = command([program, "contract", "run", text, events])
         with open(results, encoding="utf-8") as f:
             if out != f.read():
                 sys.exit(f"{program} rules run {text} {events}: not the bytes of {results}")
@@ -149,7 +149,7 @@ def main():
             shutil.rmtree(os.path.join(folder, name))
             if not args.reduced:
                 count = run_command(build_command(name, folder, args.jobs))
-                print(f"{name:12} {count} results byte for byte by concordat rules run", flush=True)
+                print(f"{name:12} {count} results byte for byte by concordat contract run", flush=True)
                 shutil.rmtree(os.path.join(folder, name + "-command"))
     if len(set(digests.values())) != 1:
         print(f"the builds differ at seed {args.seed}")

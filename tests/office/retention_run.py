@@ -157,7 +157,7 @@ class Scene:
 
     def archived(self):
         records = [json.loads(path.read_text())["record"]
-                   for path in (self.directory / "issued").glob("*.json")]
+                   for path in (self.directory / "issued").rglob("*.json")]
         return sorted((record["kind"], record["who"]) for record in records)
 
     def files_naming(self, who):

@@ -13,7 +13,7 @@ if __name__ == "__main__":
     parser.add_argument("--brief", action="store_true",
                         help="fewer payers and instalments, and quick corrections")
     parser.add_argument("--nodes", action="store_true",
-                        help="use real nodes and commands; default: `concordat rules run`")
+                        help="use real nodes and commands; default: `concordat contract run`")
     parser.add_argument("--contract", type=lambda path: Path(path).resolve(),
                         default=Path(__file__).resolve().parents[2] / "contracts/tax.rules")
     story.main(invent, play, parser.parse_args(), BUGS)

@@ -136,13 +136,13 @@ class Town:
     def renew_certificates(self):
         lab = self.bench.lab
         for node in self.bench.nodes:
-            self.council.run("keygen", "node", node, "--renew", "--dir", lab.path(node, "node"),
+            self.council.run("node", "keygen", node, "--renew", "--dir", lab.path(node, "node"),
                              "--institution-dir", lab.path(node, "keys"))
             reloads = self.bench.log(node).count(RELOADED)
             os.kill(lab.pid(node), signal.SIGHUP)
             harness.wait_for(lambda: self.bench.log(node).count(RELOADED) > reloads, RELOADED)
         home = self.bench.nodes[0]
-        self.council.run("keygen", "client", "lab", "--renew", "--dir", lab.path(home, "client"),
+        self.council.run("certificate", "new", "lab", "--renew", "--dir", lab.path(home, "client"),
                          "--institution-dir", lab.path(home, "keys"))
         self.renewed = self.today
 
@@ -158,8 +158,8 @@ class Town:
     def enrol(self, party, institution):
         """A person with a key of her own, which that institution registers."""
         role = Role(self, party, self.folder / party)
-        self.council.run("party", "profile", party, "--dir", role.home)
-        role.run("keygen", "party", party, "--out", f"{party}.key")
+        self.council.run("party", "write-profile", party, "--dir", role.home)
+        role.run("key", "new", party, "--out", f"{party}.key")
         self.council.run("party", "add", party, "--key", role.home / f"{party}.key.pub",
                          "--as", f"{institution}.officer")
         return role

@@ -56,13 +56,13 @@ async function closeMonth(stage) {
   await stage.party(MANAGER);
   await stage.run("contract", "deploy", stage.path("roq/roq.rules"));
   const list = listFile(stage);
-  await stage.run("import", "members", list, "--contract", CONTRACT);
+  await stage.run("community", "import", "members", CONTRACT, list);
   const lines = [["start", ...[1, 2, 3, 4, 5, 6].map((one) => `${meter(one)} (Wh)`)].join(";")];
   for (let at = new Date(MONTH); at.toISOString().startsWith(MONTH); at = new Date(+at + 900_000)) {
     lines.push(`${at.toISOString()};500${(at.getUTCHours() === 12 ? ";100" : ";0").repeat(5)}`);
   }
   const readings = stage.scratch("readings.csv", `${lines.join("\n")}\n`);
-  await stage.run("import", "readings", readings, "--contract", CONTRACT, "--points", list, "--as", MANAGER);
+  await stage.run("community", "import", "readings", CONTRACT, readings, "--points", list, "--as", MANAGER);
   await stage.run("community", "close", CONTRACT, MONTH);
 }
 

@@ -117,7 +117,7 @@ async function paper(stage) {
   for (const [votes, ...more] of [[3], [1, "--reason=Ein Umschlag fehlte"]]) {
     const rows = options.map(({ name, no }) => `"${name}",${no === 2 ? votes : 0}`);
     const totals = stage.scratch("paper.csv", ["name,votes", ...rows].join("\n"));
-    await stage.run("ballot", "paper", "votes.lac", "centre", totals, "--ballots=4", ...signers, ...more);
+    await stage.run("ballot", "enter-paper", "votes.lac", "centre", totals, "--ballots=4", ...signers, ...more);
   }
   const page = await stage.visit({ lang: "de", at: BOOTH, viewport: PHONE });
   await page.sees(/5 Stimmen \(4 online, 1 auf Papier\)/);

@@ -100,12 +100,12 @@ async function close(stage, page) {
   const headings = ["time", "meter", "consumption", "production"];
   const columns = headings.map((one) => `--column=${one}=${one}`);
   const layout = [...columns, "--unit=kWh", "--stamped=start", "--step=15", "--plausible"];
-  const where = ["--contract", CONTRACT, "--points", stage.scratch("members.csv"), "--as", MANAGER];
+  const where = ["--points", stage.scratch("members.csv"), "--as", MANAGER];
   const profile = stage.scratch("office/profile.json");
-  await stage.run("party", "profile", MANAGER, "--dir", dirname(profile));
+  await stage.run("party", "write-profile", MANAGER, "--dir", dirname(profile));
   copyFileSync(await stage.party(MANAGER), join(dirname(profile), `${MANAGER}.key`));
   const file = stage.scratch("october.csv", READINGS);
-  await stage.run("import", "readings", file, ...where, ...layout, { profile });
+  await stage.run("community", "import", "readings", CONTRACT, file, ...where, ...layout, { profile });
   await page.press("community.tab.month");
   await page.locator(".community-gaps > li", { hasText: /Ben Maier.*missing \(days 1–\u206031\)/ }).first().waitFor();
   await step(stage, page, "books-closing");

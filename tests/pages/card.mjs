@@ -221,7 +221,7 @@ async function mandatesEnd(stage, desk) {
     `--arg=hash=${first.cards[0].hash}`,
   ];
   const later = [`--time=${dayIn(10)}T12:00:00Z`, { ...as(stage, "ville.checker"), exit: 1 }];
-  assert.equal((await stage.json("simulate", ...dryRun, ...later)).events.at(-1).why, "not valid");
+  assert.equal((await stage.json("submit", "--dry-run", ...dryRun, ...later)).events.at(-1).why, "not valid");
   await submit(stage, holder, "revoke", { id, from_day: dayIn(0), reason: "end" });
   await both(first, "invalid", "revoked");
   const second = await adultsCards(stage);
@@ -253,13 +253,13 @@ async function privacy(stage, card, sent) {
   assert.ok(everything.includes('"secret":'));
   for (const secret of secrets) assert.ok(!everything.includes(secret), secret);
   for (const table of ["attestation", "mandate", "card", "card_of", "identity"]) {
-    const listed = await stage.run("rows", MANDATES, table, "--json", {
+    const listed = await stage.run("row", "list", MANDATES, table, "--json", {
       ...as(stage, "ville.checker"),
       exit: null,
     });
     assert.doesNotMatch(listed, /"row"/, `the checker lists ${table}`);
   }
-  assert.match(await stage.run("rows", MANDATES, "card", "--json", as(stage, MOTHER)), /"row"/);
+  assert.match(await stage.run("row", "list", MANDATES, "card", "--json", as(stage, MOTHER)), /"row"/);
   const child = await stage.signIn(NOOR, { ...DUTCH, at: "#/looks" });
   await child.sees("social.checker");
   await child.close();
@@ -270,7 +270,7 @@ async function privacy(stage, card, sent) {
 async function exported(stage) {
   const folder = stage.scratch("export");
   await stage.kill("energie");
-  await stage.run("export", folder, stage.path("energie", "data"));
+  await stage.run("ledger", "export", folder, stage.path("energie", "data"));
   await stage.start("energie");
   const all = execFileSync("find", [folder, "-type", "f", "-exec", "cat", "{}", "+"], {
     maxBuffer: 1e8,

@@ -148,8 +148,8 @@ async function grantSight(party) {
   const key = (name) => ["--key", `${name}=${stage.path(name, "keys/governance.key")}`];
   const args = [`party=${party}`, `contract=${CARE}`, "place=*", `until=${day(-100)}`];
   const flags = args.flatMap((arg) => ["--arg", arg]);
-  const said = await stage.run("propose", "action", "sight_grant", ...flags, ...key("ville"));
-  await stage.run("vote", /proposal (\d+)/i.exec(said)[1], "yes", ...key("energie"));
+  const said = await stage.run("proposal", "new", "action", "sight_grant", ...flags, ...key("ville"));
+  await stage.run("proposal", "vote", /proposal (\d+)/i.exec(said)[1], "yes", ...key("energie"));
 }
 
 async function agreement(who, rate) {

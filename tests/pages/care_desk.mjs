@@ -102,7 +102,7 @@ async function setUp() {
   const list = ["party,name,visible to", ...Object.entries(names).map(([party, name]) => `${party},${name},${party in PEOPLE ? "" : "everybody"}`)];
   const file = stage.scratch("people.csv", `${list.join("\n")}\n`);
   for (const [contract, owner] of [[CARE, PAYER], [DOCUMENTS, OFFICE]]) {
-    await stage.run("directory", "store", file, "--contract", contract, "--owner", owner);
+    await stage.run("directory", "store", contract, file, "--owner", owner);
   }
 }
 

@@ -36,12 +36,12 @@ function linkBeside(page, hasText, key) {
 }
 
 async function rowsOf(party, contract, table) {
-  const lines = (await stage.run("rows", contract, table, as(party))).trim().split("\n");
+  const lines = (await stage.run("row", "list", contract, table, as(party))).trim().split("\n");
   return lines.filter(Boolean).map((line) => JSON.parse(line));
 }
 
 const balanceOf = async (account, party) =>
-  Number(/-?\d+\.\d\d(?= EUR)/.exec(await stage.run("balance", `${CARE}/${account}`, as(party))));
+  Number(/-?\d+\.\d\d(?= EUR)/.exec(await stage.run("account", "show", `${CARE}/${account}`, as(party))));
 
 /** Also waits until names have replaced all pseudonyms. */
 async function look(page, name) {
@@ -374,7 +374,7 @@ function statementOf(xml) {
 async function sharedAccount({ payer, iban }) {
   const later = Date.now() + 3 * 86_400_000; // today's payouts are on another statement
   const day = new Date(later).toISOString().slice(2, 10).replaceAll("-", "");
-  const [debtor] = /p-[0-9a-f]{6}/.exec(await stage.run("rows", RECOVERY, "recovery", as(PAYER)));
+  const [debtor] = /p-[0-9a-f]{6}/.exec(await stage.run("row", "list", RECOVERY, "recovery", as(PAYER)));
   const lines = [":20:2", `:25:${iban}`, ":28C:2", `:60F:C${day}EUR0,00`];
   lines.push(`:61:${day}C9000,00NTRFNONREF//F0000001`, ":86:voorschot");
   lines.push(`:61:${day}C5,00NTRFNONREF//F0000002`, `:86:${debtor}`);
@@ -395,7 +395,7 @@ async function sharedAccount({ payer, iban }) {
   await payer.press("bank.statement.correctable");
   await decideEntry(payer, entry(9000), { kind: "community.own.funding" });
   await book();
-  const balance = (account) => stage.run("balance", account, as(PAYER));
+  const balance = (account) => stage.run("account", "show", account, as(PAYER));
   assert.match(await balance(`${CARE}/office_money[funding]`), /9000\.00 EUR/);
   assert.match(await balance(`${CARE}/office_money[fees]`), /-7\.00 EUR/);
   assert.match(await balance(`${RECOVERY}/bank`), /-5\.00 EUR/);
@@ -613,7 +613,7 @@ async function budgets(office, parents) {
   await office.press(linkBeside(office, "Noor de Vries", "care:event.amend"));
   await office.enter("care:arg.amend.amount", "6000");
   await send(office, "27-amend");
-  const [left] = /\d+\.\d\d(?= EUR)/.exec(await stage.run("balance", `${CARE}/avail[B-1041]`, as(OFFICE)));
+  const [left] = /\d+\.\d\d(?= EUR)/.exec(await stage.run("account", "show", `${CARE}/avail[B-1041]`, as(OFFICE)));
   const texts = [];
   for (const page of parents) {
     await home(page);

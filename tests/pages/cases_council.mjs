@@ -16,7 +16,7 @@ async function pass(stage, prepare, notice) {
   await page.press("event.ledger.propose");
   await page.sees("council.origin.verified");
   const key = `energie=${stage.path("energie/keys/governance.key")}`;
-  await stage.run("vote", page.url().split("/").pop(), "yes", "--key", key);
+  await stage.run("proposal", "vote", page.url().split("/").pop(), "yes", "--key", key);
   await page.context().close();
   const source = await stage.run("contract", "get", MARKET);
   return { lowest: /0\.0710* EUR/.test(source), highest: /0\.2450* EUR/.test(source) };

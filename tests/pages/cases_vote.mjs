@@ -119,7 +119,7 @@ export async function outlastPause(stage, page, passDeadline) {
   await council.sees("council.resume.same_rules");
   await stage.audit(council, "council-resume");
   const bare = stage.scratch("bare.rules", readFileSync(join(stage.root, "contracts/trigger.rules")));
-  await preview("propose", "contract", bare);
+  await preview("proposal", "new", "contract", bare);
   await council.sees("council.origin.policy.none");
   await council.context().close();
   stage.ok("staff see the pause, and what a cancellation or a resume would do, and a missing policy");

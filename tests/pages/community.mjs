@@ -130,7 +130,7 @@ async function admit(stage, page, data) {
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
   await page.sees(/bad\.csv:2: .*prix hors des statuts/);
-  await stage.run("import", "members", data.members, "--contract", TWIN, "--same-person", "*");
+  await stage.run("community", "import", "members", TWIN, data.members, "--same-person", "*");
   await page.upload("community.list.file", data.members);
   await page.sees("community.taken");
   await expect(page.control("community.list.admit")).toHaveCount(0);
@@ -155,7 +155,7 @@ async function answer(page) {
 
 /** The command must go on where a request with its id, and with a page's expiry, was rejected. */
 async function rejectedElsewhere(stage, file) {
-  await stage.run(...command(file, TWIN, "--unsigned", stage.scratch("twin-requests")));
+  await stage.run(...command(file, TWIN, "--out", stage.scratch("twin-requests")));
   const { id, events } = JSON.parse(read(stage.scratch("twin-requests")).split("\n")[0]);
   const request = await stage.grid.prepareMany(
     events.map(({ contract, action, args }) => ({ contract, event: action, args })),
@@ -166,7 +166,7 @@ async function rejectedElsewhere(stage, file) {
 
 function command(file, contract, ...more) {
   const answers = ["--unit", "Wh", "--leave-out", "c999"];
-  return ["import", "readings", file, "--contract", contract, ...answers, ...more, AT_GRID];
+  return ["community", "import", "readings", contract, file, ...answers, ...more, AT_GRID];
 }
 
 /** The desk's answer with other requests, as a gateway that was tampered with might give it. */
@@ -212,7 +212,7 @@ async function importReadings(stage, page, data) {
 
   assert.deepEqual((await cellsOf(page, "community.preview.odd")).map(([who]) => who), ["c03"]);
   await page.press("community.preview.all");
-  const table = (await stage.run(...command(file, PAGE, "--check"))).split("\n");
+  const table = (await stage.run(...command(file, PAGE, "--dry-run"))).split("\n");
   const lines = table.filter((line) => line.startsWith(MONTH)).map((line) => line.split(/ +/));
   assert.deepEqual(
     (await cellsOf(page, "community.preview.table")).map(([who, , ...rest]) => [who, ...rest.map(digits)]),
@@ -228,7 +228,7 @@ async function importReadings(stage, page, data) {
     stage.ok("requests of another contract, event or energy are not signed");
   }
 
-  await stage.run(...command(file, PAGE, "--unsigned", stage.scratch("requests")));
+  await stage.run(...command(file, PAGE, "--out", stage.scratch("requests")));
   // The leader dies only after the job's second run, which needs the gateway's own node.
   let killed;
   const killLeader = (route) => {
@@ -277,7 +277,7 @@ async function bills(stage, page, data) {
   await page.press("community.bills.anyway");
   const saved = await page.saved(page.getByRole("row", { name: /^c01\b/ }).getByRole("button", { name: page.t("community.bill") }));
   const own = ["--people", data.people, "--lang", page.lang, "--out", stage.scratch("bills")];
-  await stage.run("bill", PAGE, MONTH, ...own);
+  await stage.run("invoice", "write", PAGE, MONTH, ...own);
   const amounts = (text) => text.replace(/\s+/g, " ").split(/(?=<)/).filter((part) => /€/.test(part));
   assert.ok(amounts(read(saved.path)).length > 5);
   assert.deepEqual(amounts(read(saved.path)), amounts(read(stage.scratch(`bills/${saved.name}`))));
@@ -298,7 +298,7 @@ async function correct(stage, page, manager, data) {
   await page.press("community.check_again");
   await page.control("community.record.corrections").waitFor();
   const [, ...said] = /c02 +([\d.]+) -> ([\d.]+) kWh/.exec(
-    await stage.run(...command(file, PAGE, "--check")),
+    await stage.run(...command(file, PAGE, "--dry-run")),
   );
   const shown = await cellsOf(page, "community.differ.table");
   assert.deepEqual(shown.map(([, who, ...kwh]) => [who, ...kwh.map(digits)]), [["c02", ...said.map(digits)]]);
@@ -438,8 +438,8 @@ async function questions(stage, page, data) {
   });
   const options = [...asked].flatMap((option) => [`--${option}`, answers[option]]);
   const without = others.flatMap((meter) => ["--without", meter]);
-  const check = ["--contract", PAGE, "--points", points, "--check", ...options, ...without];
-  const { changes } = await stage.json("import", "readings", file, ...check, AT_GRID);
+  const check = ["--points", points, "--dry-run", ...options, ...without];
+  const { changes } = await stage.json("community", "import", "readings", PAGE, file, ...check, AT_GRID);
   assert.deepEqual(
     (await cellsOf(page, "community.differ.table")).map((row) => [row[1], Number(digits(row[3]))]),
     changes.map(({ member, after_mwh }) => [member, after_mwh]),

@@ -32,7 +32,7 @@ async function liveAMonth(stage) {
   const names = (letter, length) => Array.from({ length }, (_, i) => `${letter}${i + 10}`);
   const [members, producers] = [names("c", 15), names("p", 5)];
   const first = stage.scratch("first.rules", solar(stage, "version 1 effective 2022-10-01"));
-  await stage.run("vote", await propose(stage, "contract", first), "yes", ...key(stage, "ville"));
+  await stage.run("proposal", "vote", await propose(stage, "contract", first), "yes", ...key(stage, "ville"));
   const ledger = await stage.ledger("pmo.roquefort");
   const admit = (args) => ({ contract: CONTRACT, event: "admit", args });
   const request = await ledger.prepareMany([
@@ -47,7 +47,7 @@ async function liveAMonth(stage) {
   ];
   const readings = stage.scratch("readings.csv", `ts,point,wh\n${lines.join("")}`);
   const grid = ["--as", "enedis", { institution: "energie" }];
-  await stage.run("import", "readings", readings, "--contract", CONTRACT, ...grid);
+  await stage.run("community", "import", "readings", CONTRACT, readings, ...grid);
   await ledger.submit(CONTRACT, "close", { period: "2022-10-01" });
 }
 
@@ -89,7 +89,7 @@ async function setting(stage) {
   await page.press("council.vote.send");
   await page.sees("council.vote.other");
   await page.unrouteAll({ behavior: "wait" });
-  await stage.run("vote", number, "yes", ...key(stage, "social"));
+  await stage.run("proposal", "vote", number, "yes", ...key(stage, "social"));
   await page.press("council.vote.send");
   await page.sees("council.vote.over");
   assert.equal((await shown(stage, number)).votes.ville, null);
@@ -112,7 +112,7 @@ async function asAnOlderNode(route) {
 async function retention(stage, page) {
   const args = ["--arg", "name=history_days", "--arg", "value=3660"];
   const number = await propose(stage, "action", "setting_change", ...args);
-  await stage.run("vote", number, "yes", ...key(stage, "social"));
+  await stage.run("proposal", "vote", number, "yes", ...key(stage, "social"));
   const { state, rule, closes } = await shown(stage, number);
   assert.deepEqual([state, rule.any_veto, rule.earliest], ["open", true, closes]);
   const printed = await stage.run("proposal", "show", number, "--lang", "en");
@@ -163,7 +163,7 @@ async function withdrawal(stage) {
   await page.go(`#/council/${second}`);
   await page.sees("council.proposal", { number: second });
   await prepare();
-  await stage.run("vote", second, "yes", ...key(stage, "social"));
+  await stage.run("proposal", "vote", second, "yes", ...key(stage, "social"));
   await page.press("event.ledger.withdraw");
   await page.sees("council.withdraw.late");
   await page.reload();
@@ -181,11 +181,10 @@ async function withdrawal(stage) {
 async function nodeRefused(stage, page) {
   const threshold = ["--arg", "name=agree_node_add", "--arg", "value=all_but_concerned"];
   const change = await propose(stage, "action", "setting_change", ...threshold);
-  await stage.run("vote", change, "yes", ...key(stage, "social"));
+  await stage.run("proposal", "vote", change, "yes", ...key(stage, "social"));
   const folder = stage.scratch("extra");
   await stage.run(
-    "keygen",
-    "node",
+    "node", "keygen",
     "extra",
     "--institution-dir",
     stage.path("ville", "keys"),
@@ -197,7 +196,7 @@ async function nodeRefused(stage, page) {
     ...["--peer", "127.0.0.1:1", "--client", "127.0.0.1:2"],
     ...["--certificate", join(folder, "node.crt"), "--head-key", join(folder, "head.key.pub")],
   );
-  await stage.run("vote", number, "yes", ...key(stage, "ville"));
+  await stage.run("proposal", "vote", number, "yes", ...key(stage, "ville"));
   const { agreed, rule } = await shown(stage, number);
   assert.deepEqual([agreed, rule.not_counted, rule.required], [1, "ville", ["energie", "social"]]);
   await page.go(`#/council/${number}`);
@@ -258,7 +257,7 @@ async function contract(stage) {
     .replace('clause 1 "The', 'clause 1 "As agreed, the');
   const file = stage.scratch("second.rules", text);
   const number = await propose(stage, "contract", file, "--trial", "2022-10", "--note", NOTE);
-  await stage.run("vote", number, "abstain", ...key(stage, "energie")); // so both others are needed
+  await stage.run("proposal", "vote", number, "abstain", ...key(stage, "energie")); // so both others are needed
   const french = await stage.staff({ lang: "fr", at: "#/council" });
   const sent = [];
   french.on("request", (request) => sent.push(request.postData() ?? ""));

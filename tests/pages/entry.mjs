@@ -147,8 +147,8 @@ async function admitSecond(stage, page, { letter, paper }) {
 }
 
 async function whoLooked(stage, page) {
-  await stage.run("balance", `${PAY}/wallet[${LEA}]`, "--node", "energie");
-  await stage.run("statement", `${PAY}/wallet[${TOM}]`, "--node", "ville");
+  await stage.run("account", "show", `${PAY}/wallet[${LEA}]`, "--node", "energie");
+  await stage.run("statement", "show", `${PAY}/wallet[${TOM}]`, "--node", "ville");
   await stage.kill("social");
   await page.press("looks.title");
   await stage.until("two nodes tell", async () => {
@@ -273,7 +273,7 @@ async function managersAndStaff(stage) {
   const name = fresh("office");
   const key = stage.scratch(`${name}.key`);
   const passphrase = stage.scratch("passphrase", "clé de l’été\n");
-  await stage.run("keygen", "party", name, "--out", key, "--passphrase-file", passphrase);
+  await stage.run("key", "new", name, "--out", key, "--passphrase-file", passphrase);
   assert.match(readFileSync(key, "utf8"), /ENCRYPTED/);
   await stage.run("party", "add", name, "--key", `${key}.pub`, "--as", "ville.officer");
   const page = await stage.visit();

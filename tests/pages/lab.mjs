@@ -58,11 +58,12 @@ export class Lab {
   }
 
   #runStory(name, options, zone, { source = ROOT, build = BUILD } = {}) {
-    const program = join(source, "deploy/stories", `${name}.py`);
+    // Release 0.6 starts a story through a link.
+    const program = source === ROOT ? [join(ROOT, "deploy/run_story.py"), name] : [join(source, "deploy/stories", `${name}.py`)];
     const args = ["--json", "--no-build", "--build", build, "--dir", this.#folder];
     args.push(...options.map((option) => `--lab-option=${option}`));
     if (zone) args.push("--zone", zone);
-    return execute("/usr/bin/python3", [program, ...args], { env: { TMPDIR: dirname(tmpdir()) } });
+    return execute("/usr/bin/python3", [...program, ...args], { env: { TMPDIR: dirname(tmpdir()) } });
   }
 
   /** What `deploy/demo STORY --json` printed. */
@@ -132,7 +133,7 @@ export class Lab {
   async party(name, { institution = "ville" } = {}) {
     if (this.profile.parties[name] === undefined) {
       const key = this.path("parties", `${name}.key`);
-      await this.run("keygen", "party", name, "--out", key);
+      await this.run("key", "new", name, "--out", key);
       await this.run("party", "add", name, "--key", `${key}.pub`, "--as", `${institution}.officer`);
       const { profile } = this;
       profile.parties[name] = key;
@@ -153,7 +154,7 @@ export class Lab {
   /** An officer of ville, who sees everything at its node. */
   async officer() {
     const places = ["--institution-dir", this.path("ville", "keys"), "--dir", this.path("night")];
-    await this.once("night", () => this.run("keygen", "client", "night", "--officer", ...places));
+    await this.once("night", () => this.run("certificate", "new", "night", "--officer", ...places));
     const [cert, key] = ["officer.crt", "officer.key"].map((name) => this.path("night", name));
     const profile = this.path("night.json");
     writeFileSync(profile, JSON.stringify({ ...this.profile, cert, key }));

@@ -149,7 +149,7 @@ async function accountAndBill(stage, ledger, page) {
   await page.sees(french(total));
   await page.sees("kWh × 0,13");
   const own = stage.scratch("bill.html");
-  await stage.run("bill", SOLAR, "2025-10", "--member", "c01", "--lang", "fr", "--html", own);
+  await stage.run("invoice", "write", SOLAR, "2025-10", "--member", "c01", "--lang", "fr", "--html", own);
   const amounts = (file) => readFileSync(file, "utf8").match(/\d+,\d+\s(€|kWh)/g);
   assert.equal(name, "2025-10-c01.html");
   assert.deepEqual(amounts(path), amounts(own));

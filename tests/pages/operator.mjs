@@ -106,7 +106,7 @@ async function pausedContract(stage, page) {
 /** The node reads it when it starts again. */
 async function proveBackup(stage) {
   const [folder, settings] = [stage.scratch("backups"), stage.path("ville", "node.yaml")];
-  await stage.run("backup", folder, "--config", settings);
+  await stage.run("backup", "new", folder, "--config", settings);
   await stage.run("backup", "verify", folder);
   appendFileSync(settings, `backups: ${JSON.stringify(folder)}\n`);
 }

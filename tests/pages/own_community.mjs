@@ -114,7 +114,7 @@ async function approve(stage, manager, { at, code }) {
   await manager.press("setup.finish");
   await manager.sees("setup.wait.vote");
   await stage.run(
-    "vote",
+    "proposal", "vote",
     number,
     "yes",
     "--key",

@@ -110,8 +110,7 @@ async function test(stage) {
     assert.ok(logs.flatMap(({ looks }) => looks).some(({ reader }) => reader === "person/father"));
     assert.ok(!lines.some(({ what }) => what === "access_log"));
     const plan = await stage.json(
-      "erase",
-      "party",
+      "erasure", "new", "party",
       "noor",
       path,
       "--dry-run",
@@ -120,11 +119,11 @@ async function test(stage) {
     assert.ok(plan.erase.includes(lines.find(({ action }) => action === "submit").position));
     await stage.audit(page, "policies-export");
   });
-  stage.ok("one button exports her data with all access logs, and `erase party` reads the file");
+  stage.ok("one button exports her data with all access logs, and `erasure new party` reads the file");
 
   const key = `ville=${stage.path("ville", "keys/governance.key")}`;
   const file = join(stage.root, "contracts/local.access");
-  const { proposal } = await stage.json("propose", "policy", MONEY, file, "--key", key);
+  const { proposal } = await stage.json("proposal", "new", "policy", MONEY, file, "--key", key);
   const council = await stage.staff({ at: `#/council/${proposal.number}` });
   await council.sees("council.policy.adds");
   await council.press("council.policy.exact");

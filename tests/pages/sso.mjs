@@ -18,7 +18,7 @@ const STATUS = "/concordat.v1.Operator/Status";
 async function voteOnContract(stage, page) {
   const keyOf = (institution) => stage.path(institution, "keys", "governance.key");
   const source = join(stage.root, "contracts/vote.rules");
-  const { proposal } = await stage.json("propose", "contract", source, `--key=energie=${keyOf("energie")}`);
+  const { proposal } = await stage.json("proposal", "new", "contract", source, `--key=energie=${keyOf("energie")}`);
   await page.press("operator.title");
   await page.sees("operator.role.leader");
   await page.press("council.title");
@@ -78,7 +78,7 @@ await play(async (stage) => {
 
   async function hire(name, ...parties) {
     const places = ["--institution-dir", stage.path("ville", "keys"), "--dir", stage.path(name)];
-    await stage.run("keygen", "client", name, ...places, ...parties.map((p) => `--party=${p}`));
+    await stage.run("certificate", "new", name, ...places, ...parties.map((p) => `--party=${p}`));
     staff("add", name, `id-${name}`, stage.path(name));
     await stage.until(`${name}'s token works`, () => accepts(tokenOf(name)));
   }

@@ -64,7 +64,7 @@ async function typeCalls(stage, { post }, { own, other, position }) {
   const account = (party) => ({ contract: PAY, place: `wallet[${party}]` });
   const call = (name, body, session) => post(`concordat.v1.${name}`, body, session);
   assert.match((await call("Query/Balance", { account: account(own) })).text, /18\.73/);
-  assert.match(await stage.run("balance", `${PAY}/wallet[${other}]`), SECRET);
+  assert.match(await stage.run("account", "show", `${PAY}/wallet[${other}]`), SECRET);
   for (const [name, body] of [
     ["Query/Balance", { account: account(other) }],
     ["Query/Balances", { accounts: [account(own), account(other)] }],

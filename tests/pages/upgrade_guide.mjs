@@ -98,7 +98,7 @@ await play(
     town.billCommunity(storeMembers);
     town.appointAuditor(TEMPLATES);
     const people = await town.enrolPeople();
-    const known = KNOWN_ACCOUNTS.map((account) => town.beforeAs(AUDITOR, "balance", account));
+    const known = KNOWN_ACCOUNTS.map((account) => town.beforeAs(AUDITOR, "account", "show", account));
     assert.ok(known.every((text) => !text.includes(": 0.00 EUR")), known.join(""));
 
     await old.replace(stage);
@@ -114,7 +114,7 @@ await play(
 
     await stage.run("community", "close", SOLAR, MONTH, town.as(MANAGER));
     assert.deepEqual(await town.balances(TEMPLATES, ROOT), balances);
-    for (const [index, account] of KNOWN_ACCOUNTS.entries()) assert.equal(await stage.run("balance", account, town.as(AUDITOR)), known[index]);
+    for (const [index, account] of KNOWN_ACCOUNTS.entries()) assert.equal(await stage.run("account", "show", account, town.as(AUDITOR)), known[index]);
     stage.ok(`none of ${balances.length} balances has changed, also after closing the month again`);
 
     await everybodyGetsIn(people);

@@ -97,9 +97,9 @@ export class Installation {
   register(party, ...profileOptions) {
     const key = this.stage.path(`as-${party}`, `${party}.key`);
     mkdirSync(dirname(key));
-    this.before("keygen", "party", party, "--out", key);
+    this.before("key", "new", party, "--out", key);
     this.before("party", "add", party, "--key", `${key}.pub`, "--as", "ville.officer");
-    this.before("party", "profile", party, "--dir", dirname(key), ...profileOptions);
+    this.before("party", "write-profile", party, "--dir", dirname(key), ...profileOptions);
     symlinkSync(this.directory(), join(dirname(key), "directory"));
     const { profile } = this.stage;
     profile.parties[party] = key;
@@ -110,12 +110,12 @@ export class Installation {
   billCommunity(store) {
     this.register(MANAGER);
     this.before("community", "new", "roq", "--no-key", "--country=FR", "--zone=UTC", `--effective=${MONTH}-01`, "--title=Soleil");
-    this.before("propose", "contract", "roq/roq.rules");
+    this.before("proposal", "new", "contract", "roq/roq.rules");
     const list = this.stage.scratch("members.csv", MEMBERS);
     const curves = this.stage.scratch("readings.csv", readings());
     store(list);
-    this.beforeAs(MANAGER, "import", "members", list, "--contract", SOLAR);
-    this.beforeAs(MANAGER, "import", "readings", curves, "--contract", SOLAR, "--points", list, "--as", MANAGER);
+    this.beforeAs(MANAGER, "community", "import", "members", SOLAR, list);
+    this.beforeAs(MANAGER, "community", "import", "readings", SOLAR, curves, "--points", list, "--as", MANAGER);
     this.beforeAs(MANAGER, "community", "close", SOLAR, MONTH);
   }
 
@@ -123,7 +123,7 @@ export class Installation {
     this.register(AUDITOR, "--auditor");
     for (const contract of Object.keys(templates)) {
       const grant = [`party=${AUDITOR}`, `contract=${contract}`, "place=*", `until=${dayIn(30)}`];
-      this.before("propose", "action", "sight_grant", ...grant.map((argument) => `--arg=${argument}`));
+      this.before("proposal", "new", "action", "sight_grant", ...grant.map((argument) => `--arg=${argument}`));
     }
   }
 
@@ -184,7 +184,7 @@ export class Installation {
   }
 
   async quanta(account) {
-    return Number((await this.stage.json("balance", account, this.as(AUDITOR))).quanta);
+    return Number((await this.stage.json("account", "show", account, this.as(AUDITOR))).quanta);
   }
 
   /** Fails unless every version of every contract with a retention floor reads the register. */

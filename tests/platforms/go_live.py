@@ -170,7 +170,7 @@ class Town:
         return result
 
     def vote(self, number, voter="energie"):
-        wait_for(lambda: self.operators[voter].run(f"concordat vote {number} yes"),
+        wait_for(lambda: self.operators[voter].run(f"concordat proposal vote {number} yes"),
                  f"proposal {number} passes", lambda done: done.returncode == 0, 120)
 
     def follow(self, who, block):
@@ -348,9 +348,9 @@ def bill_a_month(town):
     anna.must("env -u CONCORDAT_PASSPHRASE_FILE concordat community new roq --strict --country FR"
               f" --title Soleil --effective {first} </dev/null\n"
               "concordat party add roq.office --key roq/roq.office.key.pub --as ville.anna\n"
-              "concordat propose contract /usr/share/concordat/contracts/directory.rules")
+              "concordat proposal new contract /usr/share/concordat/contracts/directory.rules")
     town.vote(1)
-    anna.must("concordat propose contract roq/roq.rules")
+    anna.must("concordat proposal new contract roq/roq.rules")
     town.vote(2)
 
     relay = town.stack.enter_context(subprocess.Popen(
@@ -368,10 +368,10 @@ def bill_a_month(town):
     (office / "directory").symlink_to("/var/lib/concordat-gateway/directory")
     server.must(f"""set -e; cd /srv/roq; chown -R concordat-gateway .
         c() {{ runuser -u concordat-gateway -- concordat "$@" --profile profile.json; }}
-        c import members members.csv --contract solar.roq --register
-        c import readings readings.csv --contract solar.roq --points members.csv --as roq.office
+        c community import members solar.roq members.csv --register
+        c community import readings solar.roq readings.csv --points members.csv --as roq.office
         c community close solar.roq {first:%Y-%m}
-        c bill solar.roq {first:%Y-%m} --lang en --out bills --strict
+        c invoice write solar.roq {first:%Y-%m} --lang en --out bills --strict
         rm -r /srv/roq; systemctl start concordat-backup""")
 
     def is_mailed():

@@ -96,7 +96,7 @@ class Contract:
         self.header.events[name] = Event(name, self.record(fields), signers, me, by == ["clock"])
 
     def summary(self) -> list[dict[str, Any]]:
-        """The lines of `rules check`."""
+        """The lines of `contract check`."""
         lines = [
             {
                 "contract": self.name,

@@ -98,7 +98,7 @@ class Example(Host):
         expect(self.results[0], clause)
 
     def run(self) -> dict[str, Any]:
-        """The line of `rules test`."""
+        """The line of `contract test`."""
         for step in self.steps:
             try:
                 getattr(self, step.kind)(*step.parts)

@@ -10,11 +10,9 @@ PARTS = '#include "server/parts.h"\n'
 BOUNDARY = "only cli/applications/ and cli/command_table.c use apps/"
 CLEAN = {
     "lib/base/x.h": "int x_get(void);\n",
-    "lib/base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n'
-                    "/* A legacy file may cite docs/FORMATS.md. */\n",
+    "lib/base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n',
     "lib/base/meson.build": "files('x.c')\n",
     "ledger/y.c": '#include "base/x.h"\n',
-    "contracts/c.rules": "// docs/RULES.md, 7.3\n",
     "ledger/meson.build": "files('y.c')\n",
     "server/heads/h.h": "bool heads_seen(struct node *n);\n",
     "server/heads/h.c": '#include "server/heads/h.h"\nbool heads_seen(struct node *n)\n{\n}\n',
@@ -109,9 +107,6 @@ FAULTS = {
     "dead link": ("docs/B.md", "## A b c\n[a](C.md)\n", "leads nowhere"),
     "dead anchor": ("docs/B.md", "## A b d\n", "has no heading #a-b-c"),
     "dead name": ("docs/B.md", "## A b c\n`ledger/gone.c`\n", "there is no ledger/gone.c"),
-    **{f"citation of {page}": (name, f"\n// See {page}\n", f"{name}:2: {page} has moved")
-       for name, page in [("ledger/y.c", "docs/FORMATS.md"), ("pages/src/a.ts", "RULES.md"),
-                          ("deploy/a", "docs/formats/")]},
     "page in no index": ("docs/C.md", "", "C.md:1: is in no index"),
     "page that only a page links to": ("docs/README.md", "[a](A.md)\n", "B.md:1: is in no index"),
     "index in no index": ("docs/README.md", "[a](A.md), [b](B.md)\n", "W.md:1: is in no index"),

@@ -75,12 +75,6 @@ WORDING = {
 }
 GLOSSARY = "docs/glossary.md"
 
-# Former pages. Those that still exist only link to today's, for the files that cannot change.
-REDIRECTS = re.compile(r"(?<![\w/])(?:(?:docs/)?(?:ARCHITECTURE|BANK|FORMATS|GATEWAY|OPERATING|RULES"
-                       r"|TESTING|VERIFYING)\.md|docs/formats/)")
-# Contracts are hashed with their comments, and vectors hold recorded messages.
-MAY_CITE_REDIRECTS = re.compile(r"tests/(tidy|vectors|compat)/|.*\.(rules|md)$")
-
 
 def blanked(text):
     return "\n".join(" " * len(line) for line in text.split("\n"))
@@ -142,24 +136,6 @@ def check_legacy_list(names, root, report):
         for number, line in enumerate(f.read().splitlines(), 1):
             if not line.startswith("#") and line not in names:
                 report(LEGACY_LIST, number, f"{line} does not exist: update or remove the entry")
-
-
-def check_citations(names, root, report):
-    legacy = set()
-    if LEGACY_LIST in names:
-        with open(os.path.join(root, LEGACY_LIST), encoding="utf-8") as f:
-            legacy = set(f.read().splitlines())
-    for name in names:
-        path = os.path.join(root, name)
-        if name in legacy or MAY_CITE_REDIRECTS.match(name) or not os.path.isfile(path):
-            continue
-        with open(path, encoding="utf-8", errors="replace") as f:
-            text = f.read()
-        if ".md" not in text and "docs/formats/" not in text:
-            continue  # the pattern takes seconds on large fixtures
-        for m in REDIRECTS.finditer(text):
-            report(name, line_of(text, m.start()),
-                   f"{m.group(0)} has moved: cite the page that has the content")
 
 
 def check_dead(names, root, report):
@@ -290,7 +266,6 @@ def main():
     check_imports(names, root, report)
     layers.check(texts, codes, report)
     check_legacy_list(names, root, report)
-    check_citations(names, root, report)
     check_pages(names, root, report)
     for finding in findings:
         print(finding)

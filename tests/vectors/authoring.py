@@ -96,7 +96,7 @@ class Desk:
             self.failures.append(f"{self.title}: {what}")
 
     def quiet(self, command: str, code: int = 0, stdin: str = "") -> str:
-        done = subprocess.run([self.concordat, "rules", *command.split()], cwd=self.folder,
+        done = subprocess.run([self.concordat, "contract", *command.split()], cwd=self.folder,
                               input=stdin.encode(), stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, check=False)
         out = done.stdout.decode()
@@ -110,7 +110,7 @@ class Desk:
         # Hashes and bounds have tests of their own.
         shown = re.sub(r',"(text|code|digest)":"\w{64}"|,"(steps|effects|bytes|arena)":\d+', "",
                        out)
-        self.told.append(f"$ concordat rules {command}\n{shown}")
+        self.told.append(f"$ concordat contract {command}\n{shown}")
         return out
 
     def passes(self, title: str, text: str, checks: int) -> None:

@@ -391,7 +391,7 @@ int main(int argc, char **argv)
         (void)snprintf(folder, sizeof folder, "%s/vectors/cel", data);
     } else {
         puts("SKIP: CONCORDAT_SHARED is not set; its vectors/cel is tests/simple/testdata of "
-             "github.com/google/cel-spec (docs/TESTING.md)");
+             "github.com/google/cel-spec (docs/internals/testing.md)");
         return 77;
     }
     struct rules_registry *registry = rules_registry_default();

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Plays the cases of tests/vectors/cases/ through `concordat rules run`.
+"""Plays the cases of tests/vectors/cases/ through `concordat contract run`.
 
 A case is a file of JSON lines; blank lines and lines that begin with // are skipped.
 
   {"contract":"tax"}                     what follows goes to contracts/tax.rules; the rows that it
                                          `uses` of contracts named earlier are given to it
-  {"event":...} {"tick":...} {"given":...}   as for `rules run`; events and timers must be accepted
+  {"event":...} {"tick":...} {"given":...}   as for `contract run`; events and timers must pass
   {"event":...,"rejected":"5","why":"late"}  by clause 5 or 5.x (true: any); why is a part, optional
   {"balance":"owed","key":["b1","costs"],"is":"-8.00 EUR"}   fewer keys, or null for one: the sum
   {"row":"bill","key":["b1"],"is":{"status":"paid"}}   the fields named; null: absent, or no row

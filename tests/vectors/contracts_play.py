@@ -1,4 +1,4 @@
-"""Plays lines of `concordat rules run` through the real command and keeps the books that result."""
+"""Plays lines of `concordat contract run` through the command, and keeps the resulting books."""
 import json
 import re
 import subprocess

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs every example of the pages that docs/RULES.md lists and compares every message shown.
+"""Runs every example of the pages on the contract language and compares every message shown.
 
 usage: docs_examples.py CONCORDAT
 

@@ -69,7 +69,7 @@ test(
   timeout: 300,
 )
 
-# What authors meet: messages, mended characters, warnings, `rules try`.
+# What authors meet: messages, mended characters, warnings, `contract try`.
 test('authoring', python, args: [files('authoring.py'), concordat], suite: 'vectors', timeout: 300)
 test(
   'unguarded_property',

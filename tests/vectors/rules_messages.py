@@ -381,7 +381,7 @@ def compile_text(concordat, folder, text, level):
         f.write(text if isinstance(text, bytes) else text.encode())
     with open(os.path.join(folder, "registry"), "w", encoding="utf-8") as f:
         f.write(REGISTRY)
-    done = subprocess.run([concordat, "rules", "check", "x.rules", "--registry", "registry",
+    done = subprocess.run([concordat, "contract", "check", "x.rules", "--registry", "registry",
                            "--level", str(level)], cwd=folder, capture_output=True)
     if done.returncode == 0:
         return "it compiles"
@@ -427,7 +427,7 @@ def run_lines(concordat, folder, lines):
         f.write(INPUT)
     with open(os.path.join(folder, "events"), "w", encoding="utf-8") as f:
         f.write("\n".join(lines) + "\n")
-    done = subprocess.run([concordat, "rules", "run", "x.rules", "events"], cwd=folder,
+    done = subprocess.run([concordat, "contract", "run", "x.rules", "events"], cwd=folder,
                           capture_output=True, text=True)
     if done.returncode != 0:
         sys.exit(f"rules run: {done.stderr}")

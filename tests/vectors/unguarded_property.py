@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""An event of which `rules check` lists no unguarded row never ends for want of one, and a timer of
-which it says nothing is never short of money: random events, played on random states.
+"""An event of which `contract check` lists no unguarded row never ends for want of one, and a
+timer of which it says nothing is never short of money: random events, played on random states.
 
 usage: unguarded_property.py CONCORDAT [--seed S] [--texts N]
 """

@@ -11,7 +11,6 @@
 #include "crypto/keyfile.h"
 
 static const struct option CHECK_OPTIONS[] = {
-    {"contract", "NAME", "contract of the list; needed for member numbers and --owner", false},
     {"owner", "PARTY", "also check that the contract's header names this party", false},
     {"copy-to", "DIR", "also write it there; a stored list with the later edits", false},
     SESSION_OPTIONS,
@@ -23,7 +22,7 @@ static int check_owner(const struct given *g, const char *contract, const char *
     struct session s;
     struct law law;
     if (contract == NULL) {
-        return complain(EXIT_USAGE, "--owner needs --contract");
+        return complain(EXIT_USAGE, "--owner needs the contract before the file");
     }
     const int code = session_open(g, &s);
     if (code != EXIT_DONE) {
@@ -79,7 +78,7 @@ static int copy(const char *path, const char *contract, const char *folder)
 
 static int run_check(const struct given *g)
 {
-    const char *contract = given_value(g, "contract");
+    const char *contract = g->contract;
     const char *owner = given_value(g, "owner");
     struct findings findings = {0};
     struct people people;

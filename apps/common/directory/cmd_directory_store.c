@@ -8,7 +8,6 @@
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
-    {"contract", "NAME", "contract of the list", false},
     OWNER_OPTION,
     REGISTER_OPTION,
     CHECKER_OPTION,
@@ -87,12 +86,12 @@ static err store_list(struct directory_command *c)
 
 static int run(const struct given *g)
 {
-    return directory_command_run(g, given_value(g, "contract"), store_list);
+    return directory_command_run(g, g->contract, store_list);
 }
 
 const struct command DIRECTORY_STORE = {
     "directory store",
-    "[CONTRACT] FILE",
+    "CONTRACT FILE",
     1,
     1,
     "Store a people list and show what it changes\n\n"

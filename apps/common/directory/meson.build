@@ -12,7 +12,6 @@ office_sources += files(
   'cmd_directory_propose.c',
   'cmd_directory_prune.c',
   'cmd_directory_show.c',
-  'cmd_directory_split.c',
   'cmd_directory_store.c',
   'commitment.c',
   'directory_command.c',

@@ -75,7 +75,7 @@ static err import(const struct given *g, struct list_command *c)
 {
     const struct list_import_options options = list_import_options_of(g);
     c->checks_typos = true;
-    TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
+    TRY(law_load(&c->session, g->contract, &c->law));
     TRY(list_import_read(&c->law, &options, false, &c->import));
     return c->import.findings.fault_count > 0 ? err_ok() : list_command_send(c);
 }
@@ -137,7 +137,7 @@ static int run(const struct given *g)
 
 const struct command REQUEST_IMPORT = {
     "request import",
-    "[CONTRACT] FILE",
+    "CONTRACT FILE",
     1,
     1,
     "Submit one event for each row of a list\n\n"

@@ -12,9 +12,6 @@ enum { SHOWN_ARGS_BYTES_MAX = 2000 }; /* a thousand rows can form one event */
 int list_command_open(const struct given *g, struct list_command *ret)
 {
     *ret = (struct list_command){.code = EXIT_USAGE};
-    if (!given_has(g, "contract")) {
-        return complain(EXIT_USAGE, "%s needs --contract NAME", g->command->name);
-    }
     return session_open(g, &ret->session);
 }
 

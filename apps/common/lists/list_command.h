@@ -9,7 +9,6 @@
 
 /* clang-format off */
 #define LIST_COMMAND_OPTIONS                                                                       \
-    {"contract", "NAME", "contract that receives the events", false},                              \
     {"event", "NAME", "event of each row; for members, default: the one that fits", false},        \
     {"as", "PARTY", "signing party; default: the one that the contract names", true},              \
     {"column", "NAME=HEADING", "read this argument from the column with that heading", true},      \

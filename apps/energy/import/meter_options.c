@@ -36,8 +36,7 @@ bool meter_given_members(const struct given *g, bool per_meter, struct meter_giv
     const char *path = given_value(g, "points");
     struct findings findings = {0};
     struct points_list points = {0};
-    if (path != NULL &&
-        member_points_read(path, given_value(g, "contract"), per_meter, &points, &findings)) {
+    if (path != NULL && member_points_read(path, g->contract, per_meter, &points, &findings)) {
         points_done(&m->points);
         m->points = points;
         m->options.known = points.known;
@@ -92,7 +91,8 @@ bool meter_given_read(const struct given *g, struct meter_given *ret)
         return false;
     }
     const char *points = given_value(g, "points");
-    if (points != NULL && !read_points(points, given_value(g, "contract"), &ret->points)) {
+    const char *contract = g->contract != NULL ? g->contract : "community"; /* for --print */
+    if (points != NULL && !read_points(points, contract, &ret->points)) {
         meter_given_done(ret);
         return false;
     }

@@ -192,7 +192,7 @@ bool member_name_read(const struct list *l, const struct row *row, uint32_t colu
         return false;
     }
     if (contract == NULL) {
-        find_fault(l->findings, LIST_AT(l, row), text, "member numbers need --contract NAME");
+        find_fault(l->findings, LIST_AT(l, row), text, "member numbers need the contract's name");
         return false;
     }
     if (snprintf(ret->text, sizeof ret->text, "%s.m%s", contract, number) > NAME_BYTES_MAX) {

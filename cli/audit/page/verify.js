@@ -203,7 +203,7 @@ async function proveTile(tile) {
   if (tile < full && !same(await rootOf(await leavesOf(tile, TILE)), store.level1[tile])) throw new Error("records " + tile * TILE + " to " + (tile * TILE + TILE - 1) + " are not those of the signed tree");
   proved.add(tile);
 }
-/* The fields of a record (docs/formats/records.md). */
+/* The fields of a record (docs/reference/formats/records.md). */
 function recordOf(bytes) {
   const v = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 0;

@@ -1,4 +1,4 @@
-"""Effects with named fields (docs/reference/watch-entries.md)."""
+"""Effects with named fields (docs/reference/clients.md)."""
 from __future__ import annotations
 
 from typing import Any

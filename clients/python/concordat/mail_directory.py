@@ -218,7 +218,7 @@ class Contract:
                 and not os.path.lexists(archived_path(self.folder, f"{key}.json")))
 
     def _archive_folders(self) -> list[Path]:
-        """The archive, and its subfolders if it is split."""
+        """The archive, and its subfolders."""
         archive = self.folder / "issued"
         subfolders = (archive / f"{byte:02x}" for byte in range(256))
         return [archive, *(path for path in subfolders if os.path.lexists(path))]
@@ -246,7 +246,7 @@ class Contract:
 
 
 def archived_path(folder: Path, name: str) -> Path:
-    """A split archive has the file in the subfolder that the low byte of its FNV-1a hash names."""
+    """The low byte of its FNV-1a hash names the subfolder. Releases up to 0.6 might use none."""
     name, digest = os.path.basename(name), 2166136261
     for byte in name.encode():
         digest = (digest ^ byte) * 16777619 % 2**32

@@ -1,4 +1,4 @@
-/** Effects with named fields (docs/reference/watch-entries.md). */
+/** Effects with named fields (docs/reference/clients.md). */
 import { Refused, UnknownContract } from "./errors.js";
 import type { WatchEntry } from "./gen/concordat/v1/ledger_pb.js";
 import type { Json } from "./json.js";

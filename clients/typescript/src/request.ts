@@ -83,7 +83,7 @@ export class Request {
     return this.#body.onBehalf;
   }
 
-  /** The envelope, as `concordat submit --save` writes it. */
+  /** The envelope, as `concordat submit --out` writes it. */
   get bytes(): Uint8Array {
     return toBinary(EnvelopeSchema, this.#envelope);
   }

@@ -26,7 +26,7 @@ test("an id is recorded once, and the command makes the same bytes", async () =>
   assert.deepEqual([retried.duplicate, retried.position], [true, first.position]);
   const id = Buffer.from(request.id).toString("hex");
   const words = ["debtor=anna", "creditor=once", "amount=12.50 EUR"].flatMap((w) => ["--arg", w]);
-  const more = ["--as", "anna", "--request-id", id, "--save", path("saved")];
+  const more = ["--as", "anna", "--request-id", id, "--out", path("saved")];
   await operator("command", "submit", KINDS, "pay", ...words, ...more);
   assert.deepEqual(new Uint8Array(readFileSync(path("saved"))), request.bytes);
   assert.equal(`${await ledger.balance(KINDS, "wallet", "once")}`, "12.50 EUR");

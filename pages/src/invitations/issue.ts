@@ -128,7 +128,7 @@ export const addressOf = ({ party, code = "" }: Invitation) =>
 
 export const senderName = () => institution().name ?? site().profile.nodes[0]?.institution ?? "";
 
-/** In the format of `concordat import invitations`. */
+/** In the format of `concordat party invite-all`. */
 export function codesOf(mailing: Mailing): string {
   const expires = invited(mailing).some(({ lastDay }) => lastDay) ? ["expires"] : [];
   const rows = invited(mailing).map(({ party, name, code = "", lastDay }) => [

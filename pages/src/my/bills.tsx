@@ -1,4 +1,4 @@
-/** Bills: the list from the ledger's rows, one bill as `concordat bill` makes it at the desk. */
+/** Bills: the list from the ledger's rows, one bill as `concordat invoice write` makes it at the desk. */
 
 import type { SchemaReply } from "concordat/proto/contracts";
 import { issuerOption } from "../dues/answer";

@@ -1,4 +1,4 @@
-/** A member's statement of account, as `concordat letters statement` makes it. */
+/** A member's statement of account, as `concordat letter write statement` makes it. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
 import { issuerOption } from "../dues/answer";

@@ -85,7 +85,7 @@ function checkUnsigned({ id, as, atomic, events }: Unsigned): Unsigned {
 export type RequestFile = { signed: PartlySigned[] } | { unsigned: Unsigned[] };
 
 /**
- * Reads a file of `submit --save`, or a list of `--unsigned` or `--out`. Of a line that somebody
+ * Reads a file of `submit --out`, or a list of `--unsigned` or `--out`. Of a line that somebody
  * has signed, only the envelope counts. Throws UserError.
  */
 export async function readFile(file: File): Promise<RequestFile> {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reads the export beside it as docs/formats/export.md, tlog-tiles and RFC 6962 describe it, with no
+"""Reads the export beside it as formats/export.md, tlog-tiles and RFC 6962 describe it, with no
 line of the C: bundles of records give the tile, the tile gives the root that the checkpoint says,
 the newest head is the checkpoint, blocks fill their file, the policy carries its seal.
 

@@ -91,7 +91,7 @@ def main(bench, _args):
         run(bench, "js", command, leader)
     else:
         harness.skip_part("the JavaScript client", why)
-    watched = bench.lines("watch", "--contract", "solar.roquefort")
+    watched = bench.lines("ledger", "watch", "--contract", "solar.roquefort")
     check(watched and all(r["action"] == "admit" and r["end"] == "accepted" for r in watched),
           f"Watch names contract, action and end of all {len(watched)} records")
     check(bench.status()[0] == 0, "the ledger is well")

@@ -61,12 +61,12 @@ def right_form(bench: harness.Bench) -> None:
         args = {"who": "ann", "since": "2026-01-01", **args}
         typed = [word for name, value in args.items() for word in ("--arg", f"{name}={value}")]
         lines = ["--events", write(bench, "events.jsonl", json.dumps({"args": args}) + "\n")]
-        said = [bench.run(command, CLUB, "admit", "--as", OFFICE, *how, code=2).stderr
-                for command in ("submit", "simulate") for how in (typed, lines)]
+        said = [bench.run("submit", CLUB, "admit", "--as", OFFICE, *how, *dry, code=2).stderr
+                for dry in ([], ["--dry-run"]) for how in (typed, lines)]
         check(all(wanted in text for text in said), f"submit and simulate: {said[0].strip()}")
     table = write(bench, "members.csv",
                   "who;since;price\nann;soon;\nbob;2026-01-01;12 beans/kWh\n")
-    said_of_list = bench.run("community", "import", "members", table, "--contract", CLUB,
+    said_of_list = bench.run("community", "import", "members", CLUB, table,
                              code=2).stderr
     check("members.csv:2: args.since: date expected" in said_of_list
           and "members.csv:3: args.price: EUR/kWh expected; an amount is a number with its unit"
@@ -77,7 +77,8 @@ def right_form(bench: harness.Bench) -> None:
 def missing_row(bench: harness.Bench) -> None:
     fee = [CLUB, "fee", "--as", OFFICE, "--arg", "who=ann", "--arg", "d=2026-08-31"]
     wanted = "there is no rate[<= 2026-08-31]"
-    check(wanted in bench.run("simulate", *fee, code=1).stdout, "a dry run names the row")
+    check(wanted in bench.run("submit", "--dry-run", *fee, code=1).stdout,
+          "a dry run names the row")
     position = str(bench.json("submit", *fee, code=1)["outcomes"][0]["position"])
     told = bench.json("request", "explain", position)
     check(wanted in told["words"], "so does the explanation of the record")

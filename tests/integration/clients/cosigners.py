@@ -60,7 +60,7 @@ def main(bench, args):
     alone = bench.run(*holiday, code=(1, 2))
     check(CITY in alone.stderr and "--out" in alone.stderr,
           f"who sends it alone is told what to do: {alone.stderr.strip()}")
-    early = bench.run(*holiday, "--save", path, code=1)
+    early = bench.run(*holiday, "--out", path, code=1)
     check(f"waits for the signature of {CITY}" in early.stdout, early.stdout.strip())
     again = bench.run("submit", path, code=(1, 2))
     check("NOT_A_SIGNER" in again.stderr, "sent too early it is refused")

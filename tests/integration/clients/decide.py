@@ -25,26 +25,26 @@ def load_client():
 
 
 def admit(bench, meter, command="submit", code=0, extra=()):
-    return bench.json(command, CONTRACT, "admit", "--as", "pmo.roquefort", "--arg",
+    return bench.json(*command.split(), CONTRACT, "admit", "--as", "pmo.roquefort", "--arg",
                       f"meter={meter}", *extra, code=code)
 
 
 def by_command(bench):
-    tried = admit(bench, "t01", "simulate")
+    tried = admit(bench, "t01", "submit --dry-run")
     check(tried["accepted"] and tried["events"][0]["end"] == "accepted"
           and tried["events"][0]["effects"], f"a dry run says what would change: "
                                              f"{tried['events'][0]['effects'][0][:3]}")
-    check(not bench.lines("rows", CONTRACT, "member[t01]"), "nothing was recorded")
+    check(not bench.lines("row", "list", CONTRACT, "member[t01]"), "nothing was recorded")
     done = admit(bench, "t01")
     position = done["outcomes"][0]["position"]
     check(tried["events"][0]["position"] == position,
           f"and it then happens at the position that was told, {position}")
-    check(len(bench.lines("rows", CONTRACT, "member[t01]")) == 1, "now it is recorded")
-    told = bench.json("explain", str(position), "--lang", "nl")
+    check(len(bench.lines("row", "list", CONTRACT, "member[t01]")) == 1, "now it is recorded")
+    told = bench.json("request", "explain", str(position), "--lang", "nl")
     check(told["effects"] == tried["events"][0]["effects"]
           and told["trace"] == tried["events"][0]["trace"] and told["recomputed"],
           "explain evaluates it again: the same effects, the same trace")
-    same = bench.json("explain", done["party"], done["request_id"], "--lang", "nl")
+    same = bench.json("request", "explain", done["party"], done["request_id"], "--lang", "nl")
     check(same["words"] == told["words"] and same["position"] == position,
           "by request id the same words")
     return position, told
@@ -53,22 +53,22 @@ def by_command(bench):
 def refusals(bench):
     grid = bench.role("enedis")
     wrong = (CONTRACT, "admit", "--as", "enedis", "--arg", "meter=t02")
-    tried = bench.json("simulate", *wrong, code=1, profile=grid)
+    tried = bench.json("submit", "--dry-run", *wrong, code=1, profile=grid)
     event = tried["events"][0]
     check(not tried["accepted"] and event["end"] == "rejected" and event["clause"] == "0.2",
           f"a dry run by the wrong party says why not: {event.get('why')}")
     done = json.loads(governance.admit_as(bench, "enedis", "--json", profile=grid).stdout)
     position = done["outcomes"][0]["position"]
-    told = bench.json("explain", str(position), "--lang", "fr", "--node", OWN, profile=grid)
+    told = bench.json("request", "explain", str(position), "--lang", "fr", "--node", OWN, profile=grid)
     check(not told["recomputed"] and told["clause"] == "0.2" and told["words"],
           "a refusal is told from its kept trace")
-    words = bench.run("explain", str(position), "--lang", "fr", "--node", OWN, profile=grid).stdout
+    words = bench.run("request", "explain", str(position), "--lang", "fr", "--node", OWN, profile=grid).stdout
     check("refus" in words.lower(), "in French: " + words.splitlines()[0])
-    unknown = bench.run("explain", "999999", code=1)
+    unknown = bench.run("request", "explain", "999999", code=1)
     check("there is no record 999999" in unknown.stderr, "a record that is not there is named")
-    govern = bench.run("explain", "0", code=1)
+    govern = bench.run("request", "explain", "0", code=1)
     check("action of the institutions" in govern.stderr, "governance has no trace")
-    bad = bench.run("explain", "x1", code=2)
+    bad = bench.run("request", "explain", "x1", code=2)
     check("a position" in bad.stderr, "a position that is none is wrong use")
     return position
 
@@ -79,11 +79,11 @@ def request_files(bench):
     with open(path, "w", encoding="utf-8") as f:
         for meter in ("m1", "m2", "m1"):
             f.write(json.dumps({"action": "admit", "args": {"meter": meter}}) + "\n")
-    tried = bench.json("simulate", CONTRACT, "--events", path, "--as", "pmo.roquefort",
+    tried = bench.json("submit", "--dry-run", CONTRACT, "--events", path, "--as", "pmo.roquefort",
                        code=(0, 1))
     check(len(tried["events"]) == 3, f"three events of a file: "
                                      f"{[e['end'] for e in tried['events']]}")
-    late = bench.run("simulate", CONTRACT, "--events", path, "--as", "pmo.roquefort", "--time",
+    late = bench.run("submit", "--dry-run", CONTRACT, "--events", path, "--as", "pmo.roquefort", "--time",
                      "2020-01-01T00:00:00Z", code=2)
     check("before the ledger's last block" in late.stderr, "the past has no dry run")
 
@@ -203,10 +203,10 @@ def main(bench, _args):
         bench.start(node)
     bench.wait_well()
     for node in bench.nodes:
-        again = bench.json("explain", str(position), "--lang", "nl", "--node", node)
+        again = bench.json("request", "explain", str(position), "--lang", "nl", "--node", node)
         check(again["words"] == told["words"] and again["recomputed"],
               f"{node}: after kill -9 of all nodes the same words")
-    check(bench.json("explain", str(refused), "--node", OWN,
+    check(bench.json("request", "explain", str(refused), "--node", OWN,
                      profile=bench.role("enedis"))["clause"] == "0.2", "and the refusal")
 
 

@@ -46,7 +46,7 @@ class Fund:
         return json.loads(done.stdout)["outcomes"][0]["position"]
 
     def set_policy(self, text):
-        """Without the checks of `propose policy`."""
+        """Without the checks of `proposal new policy`."""
         self.bench.run("proposal", "new", "action", "policy_set", "--arg=contract=fund",
                        "--arg=version=1", f"--arg=policy={text}")
 
@@ -107,15 +107,16 @@ def main(bench, _options):
           [["notice"], []], "and so does `contract show`")
     equal(fund.leaks("north", other), set(), "north reads nothing of south's budget")
     equal(fund.leaks("south", other), everything - {"pool"}, "south reads all of it")
-    check("ann" in fund.run("ann", "rows", "fund", "award").stdout, "the row's party still reads")
-    check("bob" in fund.run("north", "explain", str(own), "--json").stdout,
+    check("ann" in fund.run("ann", "row", "list", "fund", "award").stdout,
+          "the row's party still reads")
+    check("bob" in fund.run("north", "request", "explain", str(own), "--json").stdout,
           "a funder's own decision is explained")
 
     fund.set_policy("access 2 for version 1 only")
     check("lose all inferred rights" in bench.run("proposal", "show", "3", "--lang", "en").stdout,
           "voters are warned of a policy that does not compile")
     equal(fund.leaks("north", other), set(), "which opens nothing")
-    fund.run("north", "rows", "fund", "notice", code=1)
+    fund.run("north", "row", "list", "fund", "notice", code=1)
     fund.set_policy(POLICY)
     equal(fund.leaks("north", other), everything, "a vote restores the inferred rights")
 

@@ -86,8 +86,9 @@ def notices(town, _gateway):
     gift = str(town.enter("lea", MEALS, "give", {"creditor": "tom", "amount": 2}).position)
     lea, officer = own_profile(town, "lea"), bench.officer()
     out = os.path.join(bench.folder, "gift")
-    for command in (("rows", MEALS, "diet"), ("watch",), ("explain", gift),
-                    ("simulate", MEALS, "give", "--as", "lea", "--arg", "creditor=tom",
+    for command in (("row", "list", MEALS, "diet"), ("ledger", "watch",),
+                    ("request", "explain", gift),
+                    ("submit", "--dry-run", MEALS, "give", "--as", "lea", "--arg", "creditor=tom",
                      "--arg", "amount=1.00 EUR"),
                     ("receipt", "get", "--position", gift, "--out", out, "--content", out)):
         part, whole = (bench.run(*command, "--json", "--node", "ville", profile=profile)

@@ -162,7 +162,7 @@ def quota(town):
     with open(rows, "w", encoding="utf-8") as f:
         f.write("debtor,creditor,amount\n" + "".join(f"tom,shop{n},0.01 EUR\n" for n in range(300)))
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        importing = pool.submit(bench.run, "request", "import", rows, "--contract", PAY, "--event",
+        importing = pool.submit(bench.run, "request", "import", PAY, rows, "--event",
                                 "pay", "--as", "pmo.roquefort")
         while not importing.done():
             assert refusal(town, tom, "tom", *large)[0] == "RATE_LIMITED"

@@ -165,7 +165,7 @@ def restart(town, lea):
     bench.start(node)
     equal(lea.looks(), before, "notes outlive a node's process")
     equal(reader.ask("Operator/Status"), "SESSION_ENDED", "sessions do not")
-    with lea.start("watch", "--follow", "--json", "--node", node) as watch:
+    with lea.start("ledger", "watch", "--follow", "--json", "--node", node) as watch:
         try:
             watch.stdout.readline()
             began = time.monotonic()

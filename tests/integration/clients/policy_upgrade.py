@@ -13,7 +13,7 @@ from persons_town import lab_client
 
 RELEASED = f"{harness.ROOT}/contracts/released/0.2"
 KID = "kid.visser"
-BALANCE = ("balance", f"{CARE}/avail[B-{KID}]")
+BALANCE = ("account", "show", f"{CARE}/avail[B-{KID}]")
 # These describe the moment of the read, or say that it was filtered.
 NOT_DATA = {"at", "height", "digest", "size", "sifted", "recomputed"}
 
@@ -23,7 +23,7 @@ def profiles(d):
     form, found = lab_client.serialization, {}
     for party in (KID, "mother", "guardian", "agency", OFFICE, CITY, "auditor"):
         folder = Path(d.bench.folder, party)
-        d.bench.run("party", "profile", party, "--dir", str(folder),
+        d.bench.run("party", "write-profile", party, "--dir", str(folder),
                     *["--auditor"] * (party == "auditor"))
         key = folder / f"{party}.key"
         key.touch(0o600)
@@ -75,12 +75,12 @@ def main(bench, _args):
     d.grant("auditor", CARE, "claim")
     roles = profiles(d)
     commands = [
-        *(("rows", CARE, table) for table in ("budget", "awarded", "claim", "filing", "line",
-                                              "week", "monthly")),
-        ("rows", "documents.care", "agreement"),
-        BALANCE, ("statement", f"{CARE}/payable[agency]"), ("trial-balance",),
-        ("watch",),
-        *(("explain", str(position)) for position in (claimed, rejected))]
+        *(("row", "list", CARE, table) for table in ("budget", "awarded", "claim", "filing", "line",
+                                                     "week", "monthly")),
+        ("row", "list", "documents.care", "agreement"),
+        BALANCE, ("statement", "show", f"{CARE}/payable[agency]"), ("account", "check",),
+        ("ledger", "watch",),
+        *(("request", "explain", str(position)) for position in (claimed, rejected))]
     before = read_all(old_cli, roles, commands)
     answered = [job for job, lines in before.items() if lines]
     equal(set(sum(answered, ())), {*roles, *commands},
@@ -90,7 +90,7 @@ def main(bench, _args):
     for node in bench.nodes:
         releases.run_as(bench, node, new)
     bench.raise_level()
-    bench.run("contract", "policy", CARE, f"{RELEASED}/care.access")
+    bench.run("contract", "set-policy", CARE, f"{RELEASED}/care.access")
     after = read_all(old_cli, roles, commands)
     for job, lines in before.items():
         assert contains(after[job], lines), f"{job}:\n{lines}\nhas become\n{after[job]}"

@@ -71,7 +71,7 @@ def requests(bench, ledger):
     saved = pathlib.Path(bench.folder, "request")
     bench.run("submit", SHOP, "pay", "--as", OFFICE, "--arg", "debtor=lea",
               "--arg", "creditor=mill", "--arg", "amount=12.5 EUR",
-              "--request-id", request.id.hex(), "--save", str(saved))
+              "--request-id", request.id.hex(), "--out", str(saved))
     equal(saved.read_bytes(), request.bytes, "the command makes the same bytes")
     policy = ledger.policy()
     record = c.verify_receipt(done.receipt, policy)

@@ -95,7 +95,8 @@ def simulate(bench, roles):
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
         done = harness.subprocess.run(
-            [bench.cli, "simulate", PAY, "pay", "--as", "pmo.roquefort", "--arg", "debtor=c01",
+            [bench.cli, "submit", "--dry-run", PAY, "pay", "--as", "pmo.roquefort", "--arg",
+             "debtor=c01",
              "--arg", "creditor=c07", "--arg", "amount=99951.87 EUR", "--node", "ville",
              "--deadline", "3", "--profile", path], capture_output=True, text=True, timeout=60)
         yield "x" if "accepted" in done.stdout else "-"

@@ -1,4 +1,4 @@
-"""A retry that is signed again gets the first result; --save and --receipt keep no wrong file."""
+"""A retry that is signed again gets the first result; --out and --receipt keep no wrong file."""
 import json
 import os
 import sys
@@ -53,12 +53,12 @@ def library(old, new):
 def command(bench):
     submit = ("submit", CONTRACT, "pay", "--as", OFFICE, "--arg=debtor=lea", "--arg=creditor=farm",
               "--arg=amount=1 EUR", "--request-id", "ab" * 16)
-    first = bench.json(*submit, "--save=first.request")
+    first = bench.json(*submit, "--out=first.request")
     saved = Path("first.request").read_bytes()
-    again = bench.json(*submit, "--save=first.request", profile="next.json")
+    again = bench.json(*submit, "--out=first.request", profile="next.json")
     check(again["duplicate"] and again["outcomes"] == first["outcomes"], "so does the command")
-    check(Path("first.request").read_bytes() == saved, "--save keeps the recorded request")
-    check("signed again" in bench.run(*submit, "--save=other.request", profile="next.json").stderr,
+    check(Path("first.request").read_bytes() == saved, "--out keeps the recorded request")
+    check("signed again" in bench.run(*submit, "--out=other.request", profile="next.json").stderr,
           "or says that it saved another one")
 
     Path("receipt").write_text("of an earlier request")

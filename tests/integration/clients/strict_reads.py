@@ -229,7 +229,7 @@ def operations(d):
               profile=officer)
     d.grant("reviewer", "ledger", "blocks")
     d.grant("reviewer", CARE, "claim")
-    for command in (("audit",), ("export", lab.path("export"))):
+    for command in (("ledger", "audit",), ("ledger", "export", lab.path("export"))):
         done = bench.run(*command, "--node", "energie", profile=officer, code=(1, 2, 3))
         check("sight_grant" in done.stdout + done.stderr, f"{command[0]} needs an own grant")
     granted = d.certificate("energie", "review", "--party", "reviewer")

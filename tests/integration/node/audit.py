@@ -193,7 +193,7 @@ def main(bench, args):
     check(told["ok"] and told["heads"] > 0, f"a node: {told['records']} records, {told['heads']} heads, "
                                             f"{seconds:.1f} s")
     folder = os.path.join(bench.folder, "export")
-    bench.run("export", folder, timeout=600, profile=officer)
+    bench.run("ledger", "export", folder, timeout=600, profile=officer)
     check(os.path.exists(f"{folder}/index.html"), "the export is there")
     told, seconds = audit(bench, folder, "--policy", f"{folder}/policy")
     check(told["ok"], f"the directory: {told['records']} records in {seconds:.1f} s")

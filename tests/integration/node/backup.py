@@ -166,7 +166,7 @@ def encrypted(bench, node, folder):
     is_refused(bench, folder, "is encrypted")
     is_refused(bench, folder, "another key", "--key", keys[1])
     check("64 hexadecimal" in verify(bench, folder, "--key", keys[2], code=2)["text"], "no key")
-    for command in (["audit"], ["recovery", "plan"]):
+    for command in (["ledger", "audit"], ["recovery", "plan"]):
         done = bench.run(*command, folder, code=(1, 2))
         check("backup decrypt" in done.stdout + done.stderr, f"{command[0]} says what to do")
     for name, change in (("longer", lambda data: data + b"0"), ("cut", lambda data: data[:-1]),

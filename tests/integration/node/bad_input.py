@@ -150,7 +150,7 @@ def terminals(c, bench):
     """What somebody names an event does nothing to the screen of whoever reads the ledger."""
     name = "x\x1b[2J\u009b1m\u202ey"
     outcome = c.outcome(contract=name, action=name)
-    told = bench.run("watch", "--from", str(outcome.position), "--node", bench.nodes[0],
+    told = bench.run("ledger", "watch", "--from", str(outcome.position), "--node", bench.nodes[0],
                      profile=bench.officer()).stdout
     check("x?[2J?1m?y" in told, f"a name that speaks to terminals is shown as {told.split()[4:5]}")
 
@@ -213,19 +213,19 @@ def certificates(bench, c, folder):
         wanted = "UNAVAILABLE" if bench.level == 1 else "UNAUTHENTICATED"
         check(error.code().name == wanted, f"client without certificate: {error.code().name}")
     foreign = os.path.join(folder, "foreign")
-    bench.run("keygen", "institution", "ville", "--origin", harness.lab_module.ORIGIN, "--dir",
+    bench.run("institution", "keygen", "ville", "--origin", harness.lab_module.ORIGIN, "--dir",
               foreign)
-    bench.run("keygen", "client", "lab", "--institution-dir", foreign, "--dir", foreign)
+    bench.run("certificate", "new", "lab", "--institution-dir", foreign, "--dir", foreign)
     refused(options(cert=os.path.join(foreign, "client.crt"), key=os.path.join(foreign, "client.key")),
             "client from a foreign CA of the same name")
     node = bench.lab.path("ville", "node", "node")
     refused(options(cert=node + ".crt", key=node + ".key"), "client with a node's certificate")
     other = os.path.join(folder, "other")
-    bench.run("keygen", "institution", "ville", "--origin", "concordat.example/else", "--dir", other)
+    bench.run("institution", "keygen", "ville", "--origin", "concordat.example/else", "--dir", other)
     shutil.copy(bench.lab.path("ville", "keys", "ca.crt"), other)
     os.unlink(os.path.join(other, "ca.key"))
     shutil.copy(bench.lab.path("ville", "keys", "ca.key"), other)
-    bench.run("keygen", "client", "lab", "--institution-dir", other, "--dir", other)
+    bench.run("certificate", "new", "lab", "--institution-dir", other, "--dir", other)
     refused(options(cert=os.path.join(other, "client.crt"), key=os.path.join(other, "client.key")),
             "client of another ledger")
 
@@ -236,7 +236,7 @@ def peers(bench, folder):
         spec = harness.json.load(f)
     host, _, port = spec["nodes"][0]["peer"].partition(":")
     stranger = os.path.join(folder, "stranger")
-    bench.run("keygen", "node", "unknown", "--institution-dir", bench.lab.path("ville", "keys"),
+    bench.run("node", "keygen", "unknown", "--institution-dir", bench.lab.path("ville", "keys"),
               "--dir", stranger)
     for cert, what in ((os.path.join(stranger, "node"), "a node that is not in the ledger"),
                        (bench.lab.path("ville", "client", "client"), "a client on the nodes' port")):
@@ -276,7 +276,7 @@ def files(bench, folder):
             ("c01,p01\n1,2\n", "bad.csv:", "time")):
         with open(csv, "w", encoding="utf-8") as f:
             f.write(text)
-        done = bench.run("import", "readings", csv, "--contract", CONTRACT, "--as", "enedis", code=2,
+        done = bench.run("community", "import", "readings", CONTRACT, csv, "--as", "enedis", code=2,
                          profile=bench.role("enedis"))
         check(where in done.stderr and words in done.stderr, f"CSV: {done.stderr.strip()[-120:]}")
     check(bench.facts()["height"] == height, "nothing of these files was imported")

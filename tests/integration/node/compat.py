@@ -71,9 +71,12 @@ def later_files(bench):
     block = sorted(os.listdir(os.path.join(exported, "blocks")))[0]
     raised = (lambda content, at: content[:at] + b"\x09" + content[at + 1:])
     for path, change, command in (
-            (os.path.join(exported, "genesis"), lambda c: raised(c, 1), ("audit", exported)),
-            (os.path.join(exported, "genesis.sig"), lambda c: raised(c, 1), ("audit", exported)),
-            (os.path.join(exported, "blocks", block), lambda c: raised(c, 5), ("audit", exported)),
+            (os.path.join(exported, "genesis"), lambda c: raised(c, 1),
+             ("ledger", "audit", exported)),
+            (os.path.join(exported, "genesis.sig"), lambda c: raised(c, 1),
+             ("ledger", "audit", exported)),
+            (os.path.join(exported, "blocks", block), lambda c: raised(c, 5),
+             ("ledger", "audit", exported)),
             (os.path.join(backup, "backup.json"), lambda c: b'{"concordat_backup": 9}',
              ("backup", "verify", backup)),
             (profile, lambda c: c.replace(b"{", b'{"later": 1,', 1), ("status",))):

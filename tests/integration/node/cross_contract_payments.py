@@ -39,7 +39,7 @@ def deploy(bench):
         path = text_file(bench, MONEY, ("version 1", "version 2"), change,
                          ("2026-01-01", "2026-01-01 replaces 1"))
         bench.run("contract", "deploy", path, *one, "--out", request)
-        tried = bench.json("simulate", request, code=1)["events"][0]
+        tried = bench.json("submit", "--dry-run", request, code=1)["events"][0]
         check(words in tried["why"], f"a request with one signature: {tried['why']}")
         os.unlink(request)
 
@@ -57,7 +57,8 @@ def try_many(bench):
     with open(os.path.join(bench.folder, "many.jsonl"), "w", encoding="utf-8") as f:
         for no in (*range(999), 0):
             print(json.dumps({"args": {"no": no, "who": "ann", "amount": "0.01 EUR"}}), file=f)
-    tried = bench.json("simulate", BONUS, "pay", "--events", f.name, "--as", OFFICE, code=1)
+    tried = bench.json("submit", "--dry-run", BONUS, "pay", "--events", f.name, "--as", OFFICE,
+                       code=1)
     equal([bool(tried["events"][i]["words"]) for i in (0, 998, 999)], [True, False, True],
           "of a thousand events a dry run tells the first ones in words, and what is refused")
 
@@ -79,7 +80,7 @@ def test(bench, _args):
         check([o.get("clause", "") for o in outcomes] == clauses and
               books == [gone, wallet, -wallet], f"{what}: {books}")
 
-    bench.run("simulate", *payment(1, "ann", "2.50"), *taking(1))
+    bench.run("submit", "--dry-run", *payment(1, "ann", "2.50"), *taking(1))
     enter(payment(1, "ann", "2.50") + taking(1), ["", ""], 250, 250, "both books change together")
     enter(payment(1, "ann", "2.50") + taking(1), ["1", "0.7"], 250, 250, "a number is paid once")
     alone = [MONEY, "take_bonus", "--as", OFFICE, "--arg"]

@@ -29,14 +29,14 @@ class Town:
     def renew(self):
         """Certificates of all nodes and of the client that asks."""
         for node, home in self.homes.items():
-            self.bench.run("keygen", "node", node, "--institution-dir",
+            self.bench.run("node", "keygen", node, "--institution-dir",
                            self.bench.lab.path(home, self.authority[home]), "--dir",
                            self.bench.lab.path(node, "node"), "--renew")
             reloads = self.bench.log(node).count("certificate reloaded")
             os.kill(self.bench.lab.pid(node), signal.SIGHUP)
             wait_for(lambda: self.bench.log(node), f"{node} reloads its certificate",
                      lambda log: log.count("certificate reloaded") > reloads)
-        self.bench.run("keygen", "client", "lab", "--institution-dir",
+        self.bench.run("certificate", "new", "lab", "--institution-dir",
                        self.bench.lab.path("ville", self.authority["ville"]), "--dir",
                        self.bench.lab.path("ville", "client"), "--renew")
 
@@ -46,7 +46,7 @@ class Town:
                              (f"ledger.{name}.officer", "officers")):
             new = self.bench.lab.path(name, f"{table}.{year}.key")
             listed = name if table == "governance" else f"{name}.officer"
-            self.bench.run("keygen", "party", party, "--out", new)
+            self.bench.run("key", "new", party, "--out", new)
             self.bench.run("key", "add", party, "--key", new + ".pub", "--as", name)
             old = {}
 
@@ -61,13 +61,13 @@ class Town:
     def next_authority(self, name):
         """The next one counts before the old one ends."""
         old = self.authority[name]
-        self.bench.run("keygen", "authority", "--institution-dir", self.bench.lab.path(name, old),
+        self.bench.run("ca", "keygen", "--institution-dir", self.bench.lab.path(name, old),
                        "--dir", self.bench.lab.path(name, "next"))
-        self.bench.run("authority", "add", self.bench.lab.path(name, "next", "ca.crt"), "--as",
+        self.bench.run("ca", "add", self.bench.lab.path(name, "next", "ca.crt"), "--as",
                        name)
         self.authority[name] = "next"
         self.renew()
-        self.bench.run("authority", "end", self.bench.lab.path(name, old, "ca.crt"), "--as", name)
+        self.bench.run("ca", "revoke", self.bench.lab.path(name, old, "ca.crt"), "--as", name)
         self.exchanged.add(("authority", name))
 
     def replace(self, old):
@@ -78,9 +78,9 @@ class Town:
     def join(self, name):
         keys = self.bench.lab.path(name, "keys")
         os.makedirs(self.bench.lab.path(name), mode=0o700)
-        self.bench.run("keygen", "institution", name, "--origin", harness.lab_module.ORIGIN,
+        self.bench.run("institution", "keygen", name, "--origin", harness.lab_module.ORIGIN,
                        "--dir", keys, "--officer", "officer")
-        self.bench.run("institution", "add", name, "--authority", os.path.join(keys, "ca.crt"),
+        self.bench.run("institution", "add", name, "--ca", os.path.join(keys, "ca.crt"),
                        "--governance-key", os.path.join(keys, "governance.key.pub"))
 
         def change(profile):
@@ -198,10 +198,10 @@ def main(bench, args):
     check(all(f"\n{now}-" in bench.log(node) for node in town.homes), f"for the nodes it is {now}")
     bench.wait_level()
     policy = os.path.join(bench.folder, "policy")
-    bench.run("policy", "--out", policy)
+    bench.run("ledger", "get-policy", "--out", policy)
     bench.run("receipt", "verify", first, "--policy", policy)
     note("the receipt of the first day holds on the last")
-    bench.run("audit", bench.nodes[0])
+    bench.run("ledger", "audit", bench.nodes[0])
     note("the audit from genesis finds nothing wrong")
 
 

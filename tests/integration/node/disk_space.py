@@ -32,7 +32,7 @@ def business(bench, code=0):
 
 def governance(bench, name, code=0):
     key = os.path.join(bench.folder, name + ".key")
-    bench.run("keygen", "party", name, "--out", key)
+    bench.run("key", "new", name, "--out", key)
     return bench.run("party", "add", name, "--key", key + ".pub", "--as", "energie.officer",
                      *patience(code), code=code)
 
@@ -132,14 +132,14 @@ def short(bench, small):
                      "its outcome is not called unknown, once the leader has stopped changing")
     governance(bench, "while.low")
     note("governance goes on")
-    bench.run("balance", CONTRACT + "/wallet[a1]")
+    bench.run("account", "show", CONTRACT + "/wallet[a1]")
     check(bench.status()[0] == 1, "reads and status go on")
     for name in small:
         fill(bench, name, STOP_MIB // 2)
     numbers = itertools.count()
     wait_refused(lambda code: governance(bench, f"while.stopped{next(numbers)}", code))
     note("below the lower threshold governance is refused, too")
-    bench.run("balance", CONTRACT + "/wallet[a1]")
+    bench.run("account", "show", CONTRACT + "/wallet[a1]")
     note("reads go on")
     for name in small:
         fill(bench, name, LOW_MIB + LOW_MIB // 16)

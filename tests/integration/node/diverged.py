@@ -48,7 +48,7 @@ def main(bench, _args):
 
 def key_of(bench):
     key = os.path.join(bench.folder, "nobody.key")
-    bench.run("keygen", "party", "of.nobody", "--out", key)
+    bench.run("key", "new", "of.nobody", "--out", key)
     return key + ".pub"
 
 

@@ -56,7 +56,7 @@ def start_flood(bench, leader, seconds, prefix):
 def governance(bench, leader):
     """Without a way of its own, governance would wait for the end of the flood, which has none."""
     key = os.path.join(bench.folder, "new.key")
-    bench.run("keygen", "party", "new.party", "--out", key)
+    bench.run("key", "new", "new.party", "--out", key)
     flood = start_flood(bench, leader, ENDLESS_S, "endless")
     try:
         bench.run("party", "add", "new.party", "--key", key + ".pub", "--as", "energie.officer",

@@ -46,7 +46,7 @@ def deploy(bench):
 
 def keys(bench):
     for name in ("first", "second"):
-        bench.run("keygen", "party", name, "--out", os.path.join(bench.folder, name + ".key"))
+        bench.run("key", "new", name, "--out", os.path.join(bench.folder, name + ".key"))
     first, second = (os.path.join(bench.folder, n + ".key") for n in ("first", "second"))
     bench.run("party", "add", "grid2", "--key", first + ".pub", "--as", "energie.officer")
     done = bench.run("key", "add", "grid2", "--key", second + ".pub", "--as", "ville.officer", code=1)
@@ -70,7 +70,7 @@ def renew(bench):
     certificate = os.path.join(node, "node.crt")
     with open(certificate, encoding="utf-8") as f:
         before = f.read()
-    bench.run("keygen", "node", name, "--institution-dir", keys_dir, "--dir", node, "--host",
+    bench.run("node", "keygen", name, "--institution-dir", keys_dir, "--dir", node, "--host",
               "127.0.0.1", "--days", "20", "--renew")
     with open(certificate, encoding="utf-8") as f:
         check(f.read() != before, "keygen node --renew writes a new certificate")
@@ -79,7 +79,7 @@ def renew(bench):
     check(facts["nodes"][1]["certificate_days_left"] in (19, 20), "it is in use after SIGHUP, and "
           "status warns of its 20 days")
     other = os.path.join(bench.folder, "other")
-    bench.run("keygen", "node", name, "--institution-dir", keys_dir, "--dir", other)
+    bench.run("node", "keygen", name, "--institution-dir", keys_dir, "--dir", other)
     shutil.copy(os.path.join(other, "node.crt"), certificate)
     os.kill(bench.lab.pid(name), signal.SIGHUP)
     bench.wait_log(name, "the old settings and certificate stay in use")
@@ -98,7 +98,7 @@ def settle_long_file(bench):
     bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", "meter=c01")
     bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", "meter=p01", "--arg",
               "price=0.1 EUR/kWh")
-    command = ["import", "readings", path, "--contract", CONTRACT, "--as", "enedis"]
+    command = ["community", "import", "readings", CONTRACT, path, "--as", "enedis"]
     grid = bench.role("enedis")
     said = bench.run(*command, code=2, profile=grid).stderr
     check("--decimal point" in said, "100.125 beside 235: a thousand, or decimals?")
@@ -106,11 +106,11 @@ def settle_long_file(bench):
     check(report["accepted"] == 2 and report["readings"] == 4, "two slots of the long file")
     report = bench.json(*command, "--decimal", "point", profile=grid)
     check(report["skipped"] == 2 and report["accepted"] == 0, "and nothing twice")
-    row = bench.lines("rows", CONTRACT, "supply")[0]
+    row = bench.lines("row", "list", CONTRACT, "supply")[0]
     check(row == {"key": ["2022-10-01", "p01", "c01"], "row": {"energy": "300.125 Wh"}},
           "100.125 Wh and 200 Wh went from p01 to c01")
     bench.run("submit", CONTRACT, "close", "--as", "pmo.roquefort", "--arg", "period=2022-10-01")
-    amount = {a: bench.json("balance", f"{CONTRACT}/wallet[{a}]")["amount"]
+    amount = {a: bench.json("account", "show", f"{CONTRACT}/wallet[{a}]")["amount"]
               for a in ("c01", "p01", "supplier.surplus")}
     check(amount == {"c01": "-0.04 EUR", "p01": "0.04 EUR", "supplier.surplus": "-0.01 EUR"},
           f"the month is closed: {amount}")

@@ -42,7 +42,7 @@ def join(bench):
     os.makedirs(bench.lab.path(NEW), mode=0o700)
     bench.run("institution", "keygen", NEW, "--origin", harness.lab_module.ORIGIN, "--dir", keys,
               "--officer", "officer")
-    said = ["institution", "add", NEW, "--authority", os.path.join(keys, "ca.crt"),
+    said = ["institution", "add", NEW, "--ca", os.path.join(keys, "ca.crt"),
             "--governance-key", os.path.join(keys, "governance.key.pub")]
     first = bench.nodes[0]
     alone = bench.run(*said, "--key", f"{first}={bench.lab.path(first, 'keys', 'governance.key')}",

@@ -55,7 +55,7 @@ class World:
         self.ids = {name: i + 1 for i, name in enumerate(self.names)}
         self.liar, self.honest = self.names[1], [self.names[0], self.names[2]]
         officer = os.path.join(bench.folder, "officer")
-        bench.run("keygen", "client", "officer", "--officer", "--institution-dir",
+        bench.run("certificate", "new", "officer", "--officer", "--institution-dir",
                   bench.lab.path(self.names[0], "keys"), "--dir", officer)
         members.save_profile(bench, lambda p: p.update(
             cert=os.path.join(officer, "officer.crt"), key=os.path.join(officer, "officer.key")))
@@ -143,7 +143,7 @@ def pay_several(world, name, payments, wait=0, timeout=30):
 # ---- evidence ----
 
 def read_evidence(world, name):
-    """data/evidence of a node, as docs/FORMATS.md says: {node: (two_faced, position, notes)}."""
+    """data/evidence of a node, as its format says: {node: (two_faced, position, notes)}."""
     try:
         with open(world.bench.lab.path(name, "data", "evidence"), "rb") as f:
             wire = f.read()
@@ -217,7 +217,7 @@ def balance(world, name):
 
 def govern(world, name):
     key = os.path.join(world.bench.folder, f"{name}.{world.number}.key")
-    world.bench.run("keygen", "party", name, "--out", key)
+    world.bench.run("key", "new", name, "--out", key)
     said = world.bench.json("party", "add", name, "--key", key + ".pub",
                             "--as", f"{world.names[0]}.officer", "--node", world.honest[0])
     return said["outcomes"][0]["position"]

@@ -90,7 +90,7 @@ def transfer(bench):
     done = bench.run("node", "transfer", code=1)
     check("officer" in done.stderr, f"a client's certificate: {done.stderr.strip()}")
     officer = os.path.join(bench.folder, "officer")
-    bench.run("keygen", "client", "officer", "--officer", "--institution-dir",
+    bench.run("certificate", "new", "officer", "--officer", "--institution-dir",
               bench.lab.path(institution, "keys"), "--dir", officer)
     save_profile(bench, lambda p: p.update(cert=os.path.join(officer, "officer.crt"),
                                            key=os.path.join(officer, "officer.key")))

@@ -36,8 +36,8 @@ class Club:
         """Who signs on a legal date, and the terms with which the ledger then decides."""
         schema = self.bench.json("contract", "schema", self.name, f"--legal-date={day}")
         desk = schema["events"][0]["signers"]["parties"][0]
-        said = self.bench.run("simulate", self.name, "quote", f"--arg=d={day}", "--as", desk,
-                              "--json", profile=self.bench.lab.path(f"{desk}.json")).stdout
+        said = self.bench.run("submit", "--dry-run", self.name, "quote", f"--arg=d={day}", "--as",
+                              desk, "--json", profile=self.bench.lab.path(f"{desk}.json")).stdout
         return desk, *self.quoted(said)
 
     @staticmethod
@@ -60,7 +60,7 @@ def override(bench: Any) -> None:
     check("current" in c.change(month(3), fee=3).stdout and not c.unfinished(), "reruns finish it")
     equal([c.on(month(n))[1:] for n in (0, 3, 6, 9)], [(1, 1), (3, 1), (3, 6), (3, 9)],
           "each period has its own settings and the change")
-    equal(bench.json("proposal", "show", "3", "--no-trial")["difference"]["compared_with"], 1,
+    equal(bench.json("proposal", "show", "3", "--no-backtest")["difference"]["compared_with"], 1,
           "voters compare with the version that would otherwise apply")
 
     c.change(month(7), fee=7)
@@ -110,8 +110,8 @@ def repair(bench: Any) -> None:
 def repeated_list(bench: Any) -> None:
     def imports(party: str, rows: str) -> list[int]:
         profile = bench.lab.path(f"{party}.json")
-        bench.run("request", "import", write(bench, "list.csv", "id\n" + rows),
-                  "--contract", c.name, "--event=enter", "--as", party, profile=profile)
+        bench.run("request", "import", c.name, write(bench, "list.csv", "id\n" + rows),
+                  "--event=enter", "--as", party, profile=profile)
         records = bench.run("ledger", "watch", "--contract", c.name,
                             "--json", profile=profile).stdout
         return [int(json.loads(line)["args"]["id"]) for line in records.splitlines()]

@@ -111,7 +111,7 @@ def last_disk(bench, disks):
         disks[other].cut()
         bench.kill(other)
     disks[name].power_on()
-    plan = bench.json("recover", "plan", data)["sources"][0]
+    plan = bench.json("recovery", "plan", data)["sources"][0]
     check(plan["records"] == plan["cosigned"] == size, f"one disk has all {size} records")
     recover_plan.readable(bench, data, size)
 

@@ -43,7 +43,7 @@ def vote_offline(bench, number, institution):
     ledger = bench.facts()["ledger_id"]
     env = {"PATH": os.environ["PATH"], "HOME": "/nonexistent"}
     done = subprocess.run([bench.cli, "proposal", "vote", str(number), "yes", "--ledger", ledger,
-                           "--key", key(bench, institution), "--save", path],
+                           "--key", key(bench, institution), "--out", path],
                           env=env, capture_output=True, text=True)
     check(done.returncode == 0 and f"proposal {number}, yes" in done.stdout,
           f"signed offline: {done.stdout.strip()}{done.stderr.strip()}")
@@ -109,7 +109,7 @@ def live_a_month(bench):
         bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", f"meter={member}")
     bench.run("submit", CONTRACT, "admit", "--as", "pmo.roquefort", "--arg", "meter=p01", "--arg",
               "price=0.1 EUR/kWh")
-    bench.run("community", "import", "readings", path, "--contract", CONTRACT, "--as", "enedis")
+    bench.run("community", "import", "readings", CONTRACT, path, "--as", "enedis")
     bench.run("submit", CONTRACT, "close", "--as", "pmo.roquefort", "--arg", "period=2022-10-01")
 
 
@@ -120,7 +120,7 @@ def try_on(bench, text):
     with open(text, "w", encoding="utf-8") as f:
         f.write(dearer)
     bench.run("proposal", "new", "contract", text, "--key", key(bench, "energie"),
-              "--trial", "2022-10")
+              "--backtest", "2022-10")
     bench.wait_level()
     seen = [bench.json("proposal", "show", "3", "--loss", "1.00 EUR", "--node", n)["trial"]
             for n in bench.nodes]
@@ -131,7 +131,7 @@ def try_on(bench, text):
     shown = bench.run("proposal", "show", "3").stdout
     check("-3.54 EUR together" in shown and "fewer than five" in shown,
           "groups under five stay hidden")
-    check(bench.json("proposal", "show", "3", "--no-trial")["trial"] is None,
+    check(bench.json("proposal", "show", "3", "--no-backtest")["trial"] is None,
           "who is in a hurry reads it without the trial")
     bench.run("proposal", "withdraw", "3", "--key", key(bench, "energie"))
 

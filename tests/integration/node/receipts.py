@@ -43,7 +43,7 @@ def pay(bench, name, amount, code=0, receipt=True):
     files = {kind: os.path.join(bench.folder, f"{name}.{kind}") for kind in ("request", "receipt")}
     wait = ["--receipt", files["receipt"]] if receipt else []
     said = bench.json("submit", CONTRACT, "pay", "--as", "pmo.roquefort", "--arg", "debtor=lea",
-                      "--arg", "creditor=mill", "--arg", f"amount={amount}", "--save",
+                      "--arg", "creditor=mill", "--arg", f"amount={amount}", "--out",
                       files["request"], *wait, code=code)
     return said, files
 
@@ -82,7 +82,7 @@ def statement_without_majority(bench):
     *others, last = bench.nodes
     for node in others:
         bench.kill(node)
-    said = bench.json("statement", CONTRACT + "/wallet[lea]", "--prove", path, "--local", "--node",
+    said = bench.json("statement", "show", CONTRACT + "/wallet[lea]", "--prove", path, "--local", "--node",
                       last)
     check(said["end_marks"] == 0, "a node alone gives a statement without end marks")
     bench.kill(last)
@@ -138,19 +138,19 @@ def main(bench, _args):
     govern = os.path.join(bench.folder, "govern.receipt")
     bench.run("receipt", "get", "--position", "0", "--out", govern)
     statement = os.path.join(bench.folder, "lea.statement")
-    proved = bench.json("statement", CONTRACT + "/wallet[lea]", "--prove", statement)
+    proved = bench.json("statement", "show", CONTRACT + "/wallet[lea]", "--prove", statement)
     check(proved["file"] == statement, "a statement that proves itself is fetched")
     later, _ = pay(bench, "later", "2.00 EUR")
     part = os.path.join(bench.folder, "part.statement")
-    bench.run("statement", CONTRACT + "/wallet[lea]", "--prove", part, "--to",
+    bench.run("statement", "show", CONTRACT + "/wallet[lea]", "--prove", part, "--to",
               str(later["outcomes"][0]["position"]))
     nobody = os.path.join(bench.folder, "nobody.statement")
-    bench.run("statement", CONTRACT + "/wallet[nobody]", "--prove", nobody)
+    bench.run("statement", "show", CONTRACT + "/wallet[nobody]", "--prove", nobody)
     old = kept["paid"][1]["receipt"]
     size = bench.json("receipt", "show", old)["size"]
     grown = os.path.join(bench.folder, "grown")
-    bench.run("consistency", "get", str(size), "--out", grown)
-    bench.run("policy", "--out", judges.policy)
+    bench.run("ledger", "prove", str(size), "--out", grown)
+    bench.run("ledger", "get-policy", "--out", judges.policy)
     alone = statement_without_majority(bench)
     judge_receipts(judges, kept)
     check(judges.ask("receipt", govern)[0]["kind"] == "governance", "a deed of the institutions too")

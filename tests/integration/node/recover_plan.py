@@ -1,4 +1,4 @@
-"""Most of a ledger's disks are lost: `recover plan` says what each of the others still has.
+"""Most of a ledger's disks are lost: `recovery plan` says what each of the others still has.
 
 A node killed in a quiet ledger, two survivors of which one is behind, an export, a damaged disk. No
 source is changed by it.

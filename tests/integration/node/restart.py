@@ -36,7 +36,7 @@ def wait_served(bench, name):
     """Until the node answers status, reads through a quorum, and has caught up."""
     wait_listening(bench, name, time.time() + PATIENCE_S)
     harness.wait_for(lambda: bench.status(name)[1], f"{name} answers status")
-    bench.run("balance", f"{CONTRACT}/wallet[nobody]", "--node", name)
+    bench.run("account", "show", f"{CONTRACT}/wallet[nobody]", "--node", name)
     level(bench, PATIENCE_S)
 
 
@@ -92,7 +92,7 @@ def drain(bench):
     level(bench, 60)
     check_acknowledged(bench, acks, result["all_requests"])
     for account, cents in result["cents"].items():
-        got = int(bench.json("balance", f"{CONTRACT}/wallet[{account}]")["quanta"])
+        got = int(bench.json("account", "show", f"{CONTRACT}/wallet[{account}]")["quanta"])
         check(got == cents, f"account {account} holds {cents} cents")
 
 

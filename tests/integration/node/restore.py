@@ -35,7 +35,7 @@ class Case:
         return "--config", self.bench.lab.path(node or self.node, "node.yaml")
 
     def backup(self, *words, code=0):
-        return self.bench.run("backup", *words, profile=self.client, code=code)
+        return self.bench.run("backup", "new", *words, profile=self.client, code=code)
 
     def concordatd(self, *options, node=None):
         return subprocess.run([self.bench.lab.facts["concordatd"], *self.config(node), *options],

@@ -141,7 +141,7 @@ def main(bench, args):
           "all nodes have the same digest and level")
     for acks, count in acknowledged.items():
         transfer_load.check_acknowledged(bench, acks, count)
-    bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))
+    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))
     harness.note(f"{sum(acknowledged.values())} requests, none failed; the audit passes")
 
 

@@ -183,7 +183,7 @@ def opened(bench):
     load = restart.start_load(bench, bench.leader(), os.path.join(bench.folder, "acks"))
     load.communicate(timeout=120)
     bench.wait_level()
-    size = bench.json("balance", "transfer.roquefort/wallet[a]", "--node", name)["at"]["size"]
+    size = bench.json("account", "show", "transfer.roquefort/wallet[a]", "--node", name)["at"]["size"]
     check(size > 300, f"{size} records")
     leaves = read_tree(bench, name, size)
     text = wait_checkpoint(bench, name, size)

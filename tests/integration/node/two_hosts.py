@@ -208,7 +208,7 @@ def outsider_reads_nothing(t: TwoHosts) -> None:
 
 def outsider_votes(t: TwoHosts) -> None:
     position = t.pay()["outcomes"][0]["position"]
-    number = t.json("erase", position)["proposal"]["number"]
+    number = t.json("erasure", "new", "request", position)["proposal"]["number"]
     export(t, number)
     shown = t.json("proposal", "verify", "proof", "--policy", "policy", profile=None)
     equal((shown["number"], shown["institution"], shown["arguments"]),

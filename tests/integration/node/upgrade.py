@@ -27,18 +27,20 @@ def check_reads(bench, new, old):
     profile["nodes"].sort(key=lambda node: node["name"] == new)  # the old ones are asked first
     with open(bench.lab.path("old-first.json"), "w", encoding="utf-8") as f:
         json.dump(profile, f)
-    for words, lines in ((("statement", wallet + "[left]", "--newest-first"), 1),
-                         (("statement", wallet + "[left]", "--until", "2020-01-01"), 0),
-                         (("statement", wallet + "[left]", "--to", "1"), 0),
-                         (("balance", wallet, "--key", "left"), 1),
-                         (("balances", wallet + "[left]", wallet + "[right]"), 1),
-                         (("watch", "--account", wallet + "[left]"), 1)):
+    for words, lines in ((("statement", "show", wallet + "[left]", "--newest-first"), 1),
+                         (("statement", "show", wallet + "[left]", "--until", "2020-01-01"), 0),
+                         (("statement", "show", wallet + "[left]", "--to", "1"), 0),
+                         (("account", "show", wallet, "--key", "left"), 1),
+                         (("account", "compare", wallet + "[left]", wallet + "[right]"), 1),
+                         (("ledger", "watch", "--account", wallet + "[left]"), 1)):
         said = bench.run(*words, "--node", old, code=1)
         check(len(bench.lines(*words, profile=f.name)) == lines and said.stdout == "" and
               "older release" in said.stderr, f"{' '.join(words)}: only {new} answers")
-    said = bench.run("rows", "transfer.roquefort", "any", "--descending", "--node", old, code=1)
+    said = bench.run("row", "list", "transfer.roquefort", "any", "--descending", "--node", old,
+                     code=1)
     check("older release" in said.stderr, "and so with rows")
-    equal(len(bench.lines("statement", wallet + "[left]", "--node", old)), 1, "plain reads work")
+    equal(len(bench.lines("statement", "show", wallet + "[left]", "--node", old)), 1,
+          "plain reads work")
 
 
 def replace_all(bench, old, new):
@@ -123,7 +125,7 @@ def main(bench, args):
     height, _ = transfer_load.level(bench, 60)
     check(height > 0, f"all nodes have the same digest at height {height}")
     transfer_load.check_acknowledged(bench, acks, result["all_requests"])
-    bench.run("audit", bench.nodes[0])
+    bench.run("ledger", "audit", bench.nodes[0])
     note("the audit finds nothing wrong")
 
 

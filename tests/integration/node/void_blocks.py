@@ -18,7 +18,7 @@ KINDS = ["garbage", "version", "height", "previous", "past", "year", "long"]
 
 def submit(bench, name):
     key = os.path.join(bench.folder, name + ".key")
-    bench.run("keygen", "party", name, "--out", key)
+    bench.run("key", "new", name, "--out", key)
     bench.run("party", "add", name, "--key", key + ".pub", "--as", "energie.officer")
 
 

@@ -173,7 +173,7 @@ def follow(bench, desks):
             for name in who:
                 desks[name].export(command)
         elif "start concordat-backup" in command:  # systemd_instances.py runs the unit itself
-            job = ("concordat backup backups --config etc/node.yaml --profile etc/profile.json"
+            job = ("concordat backup new backups --config etc/node.yaml --profile etc/profile.json"
                    " && concordat backup verify backups")
             must([desks[name].start(job) for name in who])
         elif "systemctl" in command:

@@ -44,7 +44,7 @@ systemctl() {
         ;;
     "reload concordat-node") concordatd --config "$config" --reload ;;
     "start concordat-backup")
-        concordat backup "$HOME/var/lib/concordat-backup" --config "$config" \
+        concordat backup new "$HOME/var/lib/concordat-backup" --config "$config" \
             --profile "$HOME/etc/concordat/profile.json"
         concordat backup verify "$HOME/var/lib/concordat-backup"
         ;;
@@ -59,7 +59,7 @@ lose_disk() {
 }
 
 # A second vote makes a majority for the proposal of that number.
-approve() { concordat vote "$1" yes --profile "$MACHINES/energie/founding/profile.json"; }
+approve() { concordat proposal vote "$1" yes --profile "$MACHINES/energie/founding/profile.json"; }
 
 healthy() { eventually concordat status --node ville; }
 
@@ -142,20 +142,20 @@ found() {
     local name party=(--party pmo.roquefort)
     for name in "${ALL[@]}"; do
         on "$name"
-        concordat found keys "$name" --origin concordat.example/roquefort --host 127.0.0.1 \
+        concordat founding keygen "$name" --origin concordat.example/roquefort --host 127.0.0.1 \
             --client-port "$1" --peer-port "$2" --officer anna "${party[@]}" --no-passphrase
         party=()
         shift 2
     done
-    concordat found join ../*/founding/*-founder.json --zone Europe/Paris \
+    concordat founding join ../*/founding/*-founder.json --zone Europe/Paris \
         --contract "$ROOT/contracts/transfer.rules"
     for name in "${ALL[@]}"; do
         on "$name"
-        concordat found sign ../social/genesis.bin --yes
+        concordat founding sign ../social/genesis.bin --yes
     done
     for name in "${ALL[@]}"; do
         on "$name"
-        concordat found finish ../*/*.sig --data "$HOME/var/lib/concordat"
+        concordat founding finish ../*/*.sig --data "$HOME/var/lib/concordat"
         "$ROOT/deploy/concordat-configure"
         printf '%s\n' 'server: none' 'backups: none' 'node:' '  metrics: ~' >founding/settings.yaml
         set_node data "$HOME/var/lib/concordat"

@@ -30,7 +30,7 @@ def installed(bench):
                  "bin/concordat-gateway", "lib/systemd/system/concordat-gateway.service",
                  "share/fish/vendor_completions.d/concordat.fish",
                  f"lib/systemd/system/{UNIT}@.service",
-                 f"lib/systemd/system/{UNIT}.service", "share/doc/concordat/docs/OPERATING.md"):
+                 f"lib/systemd/system/{UNIT}.service", "share/doc/concordat/docs/README.md"):
         check(prefix + name in there, f"{name} is installed")
     with open(os.path.join(harness.ROOT, "debian", "changelog"), encoding="utf-8") as f:
         package = re.match(r"concordat \(([^-)]*)", f.readline())[1]

@@ -163,7 +163,7 @@ def mistakes(c, token):
     }.items():
         refused(c, text, "request", "sign", "request", "--key", uri)
     for option in ("governanse=" + token.uri(), token.uri("next")):
-        refused(c, "KEY=URI", "found", "keys", "new", "--origin", "a.example/b", "--host",
+        refused(c, "KEY=URI", "founding", "keygen", "new", "--origin", "a.example/b", "--host",
                 "localhost", "--no-passphrase", "--pkcs11", option)
 
 

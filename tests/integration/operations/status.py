@@ -272,7 +272,7 @@ def main(bench, _args):
     table = bench.run("status", "--node", others[1], code=2).stdout
     print(table)
     check(others[1] in table and leader in table, "the table names all nodes")
-    done = bench.run("balance", "solar.roquefort/vat_due", "--node", others[1], code=(1, 3))
+    done = bench.run("account", "show", "solar.roquefort/vat_due", "--node", others[1], code=(1, 3))
     check("majority" in done.stderr or "leader" in done.stderr,
           f"a read that needs a majority says so: {done.stderr.strip()[-120:]}")
     bench.start(leader)

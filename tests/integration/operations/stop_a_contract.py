@@ -233,8 +233,8 @@ def tables_are_paged(bench):
     equal([left(event) for event in submit(sweeps, "--dry-run")["events"][1:]], [5, 3, 2],
           "in a dry run, each page sees what earlier events wrote and removed")
     swept = submit(sweeps)["outcomes"]
-    equal([row["key"][0] for row in bench.lines("rows", "vectors.pages", "claim")], ["ann", "ann"],
-          "so it does in a block")
+    equal([row["key"][0] for row in bench.lines("row", "list", "vectors.pages", "claim")],
+          ["ann", "ann"], "so it does in a block")
     check("pages through a whole table" in
           bench.run("request", "explain", str(swept[1]["position"]), code=1).stderr,
           "explain says why it cannot explain a sweep")

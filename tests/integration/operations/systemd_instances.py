@@ -25,7 +25,7 @@ echo 'workers: 1' >>/etc/concordat@gateway/node.yaml
 sed -i s/127.0.0.1:7180/{listen}/ $etc/gateway.yaml
 printf 'institution_name: "Social: n° 3"\\ntoken_dir: staff\\npages: none\\n' >>$etc/gateway.yaml
 install -d -g concordat-gateway-gateway -m 750 $etc/staff; install -D /dev/null /etc/apache2/map
-concordat keygen client zoe --institution-dir founding/institution --dir zoe
+concordat certificate new zoe --institution-dir founding/institution --dir zoe
 concordat-staff --dir $etc/staff --map /etc/apache2/map --unit none add zoe id-zoe zoe
 install -d -o concordat-node-gateway -m 700 /var/offsite
 (umask 077; openssl rand -hex 32 >/etc/offsite.key; chown concordat-node-gateway /etc/offsite.key)

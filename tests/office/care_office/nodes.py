@@ -39,7 +39,7 @@ class Nodes(ledger.Ledger):
         words = ["submit", contract, event, "--args=args.json", f"--as={first.name}"]
         if others:
             request = first.home / f"{self.events}.request"
-            first.run(*words, "--save", request, codes=(1,))
+            first.run(*words, "--out", request, codes=(1,))
             for other in others:
                 other.run("request", "sign", request, "--as", other.name)
             words = ["submit", str(request)]

@@ -15,8 +15,6 @@ from energy.price_files import PriceFiles
 from energy.readings import Readings
 from energy.records import Records
 
-SPELLINGS = {"import": ["community", "import"], "bill": ["invoice", "write"]}  # since release 0.3
-
 
 def written(name, value):
     """A term as the contract takes it."""
@@ -79,12 +77,6 @@ class Office:
         self.manager.do("submit", CONTRACT, event, "--as", MANAGER,
                         *(f"--arg={name}={value}" for name, value in args.items()))
 
-    def spelled(self, command):
-        return SPELLINGS[command] if self.current else [command]
-
-    def tell(self, *words):
-        self.manager.do(*words, "--contract", CONTRACT)
-
     def is_correctable(self, month):
         return self.today < months_after(month, 1 + self.setting.window_months)
 
@@ -109,7 +101,7 @@ class Office:
                          "--title=Au", "--grid=au.grid", f"--effective={s.start}",
                          f"--shares={s.shares}",
                          *["--template=community", f"--seller={s.seller}"] * self.current)
-        self.town.council.run("propose", "contract", self.manager.home / "au.rules")
+        self.town.council.run("proposal", "new", "contract", self.manager.home / "au.rules")
         if self.current:
             self.deploy_directory()
             self.submit("set_first_number", side="used", first=s.first_number)
@@ -121,7 +113,7 @@ class Office:
     def upgrade(self, build):
         """As the guide "Keep the books" says for a community of release 0.3."""
         self.town.install(build)
-        self.town.council.run("propose", "upgrades", "community", "--repair",
+        self.town.council.run("proposal", "new", "upgrades", "community", "--repair",
                               f"--effective={self.setting.start}")
         self.deploy_directory()
         self.use_release(current=True)
@@ -144,8 +136,8 @@ class Office:
 
     def import_members(self, text, options=()):
         (self.manager.home / "members.csv").write_text(text, "utf-8")
-        self.tell(*self.spelled("import"), "members", "members.csv", *options,
-                  *["--register", "--remove-missing"] * self.current)
+        self.manager.do("community", "import", "members", CONTRACT, "members.csv", *options,
+                        *["--register", "--remove-missing"] * self.current)
         self.list_text = text
         self.has_adjusted = self.current  # opening balances
 
@@ -303,14 +295,14 @@ class Office:
         if rows:
             (self.manager.home / "late.csv").write_text(
                 "\n".join(["who;day;kind;amount;vat_rate;reason", *rows]))
-            self.tell("request", "import", "late.csv", "--event=adjust")
+            self.manager.do("request", "import", CONTRACT, "late.csv", "--event=adjust")
             self.has_adjusted = True
 
     def print_bills(self, period):
         """Returns {number: (party, cents requested, payment reference)}."""
         folder = self.manager.home / "bills"
         people = [] if self.current else ["--people=members.csv"]
-        bills = self.manager.do(*self.spelled("bill"), CONTRACT, period, "--lang=de", *people,
+        bills = self.manager.do("invoice", "write", CONTRACT, period, "--lang=de", *people,
                                 "--out", folder, "--xml", folder)
         requests = {}
         for bill in bills:
@@ -394,8 +386,8 @@ class Office:
         if reminded and self.settled:
             self.submit("remind", period=max(self.settled))
         if reminded:
-            self.manager.do("letters", "statement", CONTRACT, "--overdue", "--out=reminders",
-                            *(f"--member={name}" for name in reminded))
+            self.manager.do("letter", "write", "statement", CONTRACT, "--overdue",
+                            "--out=reminders", *(f"--member={name}" for name in reminded))
 
     def declare_vat(self, quarter, books):
         cents = books["vat_due"]["charged_cents"]

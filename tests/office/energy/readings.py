@@ -7,7 +7,7 @@ from energy.facts import months_after
 from energy.names import CONTRACT, meter_id
 from story import Failure
 
-OPTIONS = ["--contract", CONTRACT, "--as=au.grid", "--points=members.csv", "--unit=Wh",
+OPTIONS = ["--as=au.grid", "--points=members.csv", "--unit=Wh",
            "--stamped=start", "--plausible",
            *(f"--column={name}={name}"
              for name in ("time", "end", "meter", "consumption", "production"))]
@@ -76,11 +76,10 @@ class Readings:
         office = self.office
         files = self.write_files(slots, only or self.listed())
         (self.role.home / "members.csv").write_text(office.list_text, "utf-8")
-        command = [*office.spelled("import"), "readings", *files, *OPTIONS, *options]
+        command = ["community", "import", "readings", CONTRACT, *files, *OPTIONS, *options]
         if any(model.holds(row, day) and row.number not in readings
                for row in office.world.holdings() for (day, _), readings in slots.items()):
-            check = "--dry-run" if office.current else "--check"
-            for report in self.role.lines(*command, check, codes=(0, 1, 2)):
+            for report in self.role.lines(*command, "--dry-run", codes=(0, 1, 2)):
                 command += [f"--without={name}" for name in report.get("missing", ())]
         self.role.do(*command, codes=codes)
 

@@ -33,7 +33,8 @@ class Records:
         raise Failure(check, details, self.manager.town.today)
 
     def rows(self, table):
-        return [(line["key"], line["row"]) for line in self.manager.lines("rows", CONTRACT, table)]
+        return [(line["key"], line["row"]) for line in self.manager.lines("row", "list", CONTRACT,
+                                                                          table)]
 
     def balances(self, accounts):
         [reply] = self.manager.lines("account", "compare", *(f"{CONTRACT}/{a}" for a in accounts))

@@ -117,7 +117,7 @@ def rows(path):
 def archive(contract, folder):
     """A document is KEY.HASH.pdf or KEY.HASH.xml, and KEY.json describes it."""
     found = {}
-    for record in folder.glob("issued/*.json"):
+    for record in folder.glob("issued/**/*.json"):
         files = [path for path in record.parent.iterdir()
                  if path.name.startswith(f"{record.stem}.")]
         text = "".join(path.read_text() for path in files if path.suffix != ".pdf")

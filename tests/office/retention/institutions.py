@@ -188,7 +188,7 @@ class Institutions:
             return first.run(*submit, f"--as={signers[1]}", codes=codes)
         request = first.home / "joint.request"
         request.unlink(missing_ok=True)
-        first.run(*submit, "--save", request, codes=(1,))
+        first.run(*submit, "--out", request, codes=(1,))
         second.run("request", "sign", request, "--as", signers[1])
         return first.run("submit", request, codes=codes)
 

@@ -64,7 +64,7 @@ class Ledger:
 
 
 class Offline(Ledger):
-    """`concordat rules run`, with the events that the bank commands would send."""
+    """`concordat contract run`, with the events that the bank commands would send."""
 
     MARK = {"event": "-", "now": "0001-01-01T00:00:00Z"}  # its result ends those of a line
 
@@ -304,20 +304,20 @@ class Nodes(Ledger):
                  "--args", self.write("json", args)]
         if len(signers) > 1:
             request = self.write("request")
-            self.role(signers[0]).run(*words, "--save", request, codes=(1,))
+            self.role(signers[0]).run(*words, "--out", request, codes=(1,))
             self.role(signers[1]).run("request", "sign", request, "--as", self.party(signers[1]))
             words = ["submit", request]
         done = self.role(signers[-1]).run(*words, codes=(0, 1))
         return f"{done.stdout}{done.stderr}rejected" if done.returncode else ""
 
     def submit_list(self, signers, event, rows):
-        words = ["request", "import", self.write("csv", rows), "--contract", CONTRACT,
+        words = ["request", "import", CONTRACT, self.write("csv", rows),
                  "--event", event, "--as", self.party(signers[0])]
         if len(signers) == 1:
             self.role(signers[0]).do(*words)
             return
         requests = self.write("jsonl")
-        self.role(signers[0]).run(*words, "--unsigned", requests)
+        self.role(signers[0]).run(*words, "--out", requests)
         for signer in signers:
             self.role(signer).run("request", "sign", requests, "--as", self.party(signer))
         self.role(signers[-1]).do("submit", requests)

@@ -22,7 +22,7 @@ CASES = [
     (["ca", "add", "--a"], {"--as"}, set()),
     (["proposal", "new", "c"], {"contract"}, set()),
     (["proposal", "show", "--"], {"--backtest", "--no-backtest"}, {"--trial"}),
-    (["found", "keys", "--"], {"--trial"}, {"--backtest"}),
+    (["founding", "keygen", "--"], {"--trial"}, {"--backtest"}),
 ]
 BASH = """source <(concordat completion bash)
 COMP_WORDS=(concordat "$@"); COMP_CWORD=$#; _concordat; printf '%s\\n' "${COMPREPLY[@]}"

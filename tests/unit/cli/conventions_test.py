@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
-"""Every command follows the conventions, and every released spelling still parses.
+"""Every command follows the conventions.
 
 usage: conventions_test.py CONCORDAT
-       conventions_test.py --record RELEASED_CONCORDAT...     prints released_commands.txt
 """
 import json
 import os
@@ -10,9 +9,7 @@ import re
 import subprocess
 import sys
 import unittest
-from pathlib import Path
 
-RELEASED = Path(__file__).with_name("released_commands.txt")
 WITHOUT_NOUN = {"submit", "status", "doctor", "completion"}
 RETIRED_OPTIONS = {"--check", "--save", "--trial", "--no-trial", "--authority"}
 # No preview and not the command's own output: a test ledger, a verdict, and requests beside files.
@@ -23,10 +20,10 @@ EXCEPTIONS = {("contract fmt", "--check"), ("contract expand", "--check"),
 PRIVATE_WORDS = re.compile(r"books (are )?closed|\bpace\b|(?<!\")\bsifted\b|\bsight\b|\bmend")
 
 
-def run(*words, program=None):
+def run(*words):
     environment = {"PATH": os.environ["PATH"], "HOME": "/nonexistent",
                    "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "")}
-    return subprocess.run([program or PROGRAM, *words], capture_output=True, text=True,
+    return subprocess.run([PROGRAM, *words], capture_output=True, text=True,
                           env=environment, check=False)
 
 
@@ -36,24 +33,7 @@ def commands_in(overview):
 
 
 def options_in(text):
-    """With = after those that take a value. An alias takes what its option does."""
-    found = []
-    for entry in re.split(r"\n(?=  --)", text.partition("\nexamples:")[0])[1:]:
-        name, value = re.match(r"  (--[\w-]+)( \S)?", entry).groups()
-        found += [one + "=" * bool(value)
-                  for one in [name, *re.findall(r"alias: (--[\w-]+)", entry)]]
-    return found
-
-
-def record(programs):
-    options = {}
-    for program in programs:
-        overview = run("--help", program=program).stdout
-        for command in commands_in(overview) + re.findall(r"\(alias: ([a-z -]+)\)", overview):
-            found = options_in(run(*command.split(), "--help", program=program).stdout)
-            options.setdefault(command, set()).update(set(found) - {"--help"})
-    for command in sorted(options):
-        print(f"{command}: {' '.join(sorted(options[command]))}")
+    return re.findall(r"(?m)^  (--[\w-]+)", text.partition("\nexamples:")[0])
 
 
 def error_of(done):
@@ -87,7 +67,7 @@ class Conventions(unittest.TestCase):
 
     def test_previews_and_output_files_have_one_spelling(self):
         for command, text in self.helps.items():
-            options = {option.rstrip("=") for option in options_in(text)}
+            options = set(options_in(text))
             self.assertLessEqual({"--json", "--profile", "--help"}, options, command)
             for option in options & (RETIRED_OPTIONS | {"--unsigned", "--output", "--preview"}):
                 self.assertIn((command, option), EXCEPTIONS)
@@ -98,18 +78,6 @@ class Conventions(unittest.TestCase):
             for example in re.findall(r"(?m)^  concordat (.*)", text.partition("\nexamples:")[2]):
                 self.assertTrue(any(f"{example} ".startswith(f"{one} ") for one in self.helps),
                                 example)
-
-    def test_every_released_command_and_option_is_found(self):
-        lines = RELEASED.read_text(encoding="utf-8").splitlines()
-        self.assertGreater(len(lines), 125)
-        for line in lines:
-            command, _, options = line.partition(": ")
-            words = [option + "x" * option.endswith("=") for option in options.split()]
-            done = run(*command.split(), *words, "--help")
-            # Two spellings of one option cannot be given together.
-            for one in [run(*command.split(), word, "--help") for word in words
-                        ] if "too often" in done.stderr else [done]:
-                self.assertEqual((one.returncode, one.stderr), (0, ""), one.args)
 
     def test_global_options_stand_anywhere(self):
         for words in (["--profile", "none.json", "node", "list"],
@@ -124,12 +92,9 @@ class Conventions(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertIn(f"did you mean {meant}", done.stderr)
 
-    def test_failures_are_json_except_under_a_released_alias(self):
+    def test_failures_are_json(self):
         error = error_of(run("account", "show", "no-slash", "--json"))
         self.assertEqual(error["exit"], 2)
-        done = run("balance", "no-slash", "--json")
-        self.assertEqual((done.returncode, done.stdout), (2, ""))
-        self.assertIn(error["message"], done.stderr)
         self.assertEqual(run("status").returncode, 3)
 
     def test_diagnostics_are_json(self):
@@ -138,8 +103,5 @@ class Conventions(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if sys.argv[1] == "--record":
-        record(sys.argv[2:])
-    else:
-        PROGRAM = sys.argv.pop(1)
-        unittest.main()
+    PROGRAM = sys.argv.pop(1)
+    unittest.main()

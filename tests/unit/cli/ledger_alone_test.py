@@ -36,7 +36,7 @@ def main():
     for name in left_out:
         check_is_refused(name, *name.split())
     check_is_refused("care new", "help", "care", "new")
-    check_is_refused("community import readings", "import", "readings", "--help")
+    check_is_refused("community import readings", "community", "import", "readings", "--help")
     check_is_refused("contract show --text", "contract", "show", CONTRACT, "--text")
     assert run(ALONE, "contract", "show", CONTRACT).returncode == 0
 

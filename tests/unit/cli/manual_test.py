@@ -70,7 +70,7 @@ def main():
                            ("man1/concordat.1", "CONCORDAT_PROFILE")):
             check(f"'{word}' is in {page}", word in read(os.path.join(folder, page)), True)
     check("the default level, as deploy/lab of release 0.2 parses it",
-          re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "create")),
+          re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "new")),
           ["5"])
     return 1 if failures else 0
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""readings_test.py CONCORDAT: `import readings --print` of Concordat's own form, which needs no
-ledger: what it prints, what it refuses, where the fault is, and the options."""
+"""readings_test.py CONCORDAT: `community import readings --print` of Concordat's own form,
+which needs no ledger: what it prints, what it refuses, where the fault is, and the options."""
 import subprocess
 import sys
 

@@ -33,7 +33,7 @@ EVENT = '{"event":"e","by":["x"],"now":"2026-07-02T10:00:00Z","args":{"x":"%s"}}
 
 
 def run(*args, stdin=""):
-    done = subprocess.run([CONCORDAT, "rules", *args], input=stdin, capture_output=True, text=True)
+    done = subprocess.run([CONCORDAT, "contract", *args], input=stdin, capture_output=True, text=True)
     return done.returncode, done.stdout, done.stderr
 
 
@@ -72,10 +72,10 @@ def test_output(path):
     """What is lost is an error; a reader that stops reading is none."""
     if os.path.exists("/dev/full"):
         with open("/dev/full", "w", encoding="utf-8") as full:
-            done = subprocess.run([CONCORDAT, "rules", "fmt", path], stdout=full, check=False,
+            done = subprocess.run([CONCORDAT, "contract", "fmt", path], stdout=full, check=False,
                                   stderr=subprocess.PIPE, text=True)
         check("a full disk", (done.returncode, "could be written" in done.stderr), (2, True))
-    with subprocess.Popen([CONCORDAT, "rules", "--help"], stdout=subprocess.PIPE,
+    with subprocess.Popen([CONCORDAT, "contract", "--help"], stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE, text=True) as p:
         p.stdout.close()
         check("nobody reads", (p.wait(), p.stderr.read()), (0, ""))

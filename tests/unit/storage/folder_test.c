@@ -133,40 +133,30 @@ static size_t archived_count(const struct folder *f)
 }
 
 /* The FNV-1a hashes of "a", "foo" and "foobar" are e40c292c, a9f37ed7 and bf9cf968. */
-static void an_archive_is_flat_until_it_is_split(void **state)
+static void documents_go_into_subfolders_and_earlier_ones_are_found(void **state)
 {
     struct folder f = {.path = "sun"};
-    size_t moved = 0;
-    assert_true(err_is(folder_split_archive(&f, &moved, &why), ERR_NOT_FOUND));
     assert_false(failed(put(&f, "issued/a", "first")));
     assert_false(failed(put(&f, "issued/foo", "second")));
-    assert_int_equal(access("sun/issued/a", F_OK), 0);
-
-    assert_false(failed(folder_split_archive(&f, &moved, &why)));
-    assert_int_equal(moved, 2);
     assert_int_equal(access("sun/issued/2c/a", F_OK), 0);
     expect_file(&f, "issued/a", "first");
     assert_true(err_is(put(&f, "issued/a", "again"), ERR_EXISTS));
+
+    assert_int_equal(rename("sun/issued/d7/foo", "sun/issued/foo"), 0); /* as 0.6 wrote it */
+    expect_file(&f, "issued/foo", "second");
+    assert_true(err_is(put(&f, "issued/foo", "again"), ERR_EXISTS));
     assert_false(failed(put(&f, "issued/foobar", "third")));
     assert_int_equal(access("sun/issued/68/foobar", F_OK), 0);
-
-    assert_int_equal(rename("sun/issued/d7/foo", "sun/issued/foo"), 0); /* an interrupted split */
-    expect_file(&f, "issued/foo", "second");
     assert_int_equal(archived_count(&f), 3);
-    assert_false(failed(folder_split_archive(&f, &moved, &why)));
-    assert_int_equal(moved, 1);
     folder_close(&f);
 }
 
 static void a_second_copy_replaces_nothing_and_is_removed_too(void **state)
 {
     struct folder f = {.path = "sun"};
-    size_t moved = 0;
     assert_false(failed(put(&f, "issued/a", "original")));
-    assert_false(failed(folder_split_archive(&f, &moved, &why)));
     assert_false(failed(put(&f, "copy", "by an older release")));
     assert_int_equal(rename("sun/copy", "sun/issued/a"), 0);
-    assert_true(err_is(folder_split_archive(&f, &moved, &why), ERR_EXISTS));
     expect_file(&f, "issued/a", "original");
     assert_false(failed(folder_remove(&f, "issued/a", &why)));
     assert_int_equal(archived_count(&f), 0);
@@ -205,7 +195,7 @@ int main(void)
         TEST(a_group_appears_at_its_commit),
         TEST(a_reading_job_cannot_write),
         TEST(staged_changes_wait_for_the_commit),
-        TEST(an_archive_is_flat_until_it_is_split),
+        TEST(documents_go_into_subfolders_and_earlier_ones_are_found),
         TEST(a_second_copy_replaces_nothing_and_is_removed_too),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

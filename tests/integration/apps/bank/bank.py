@@ -45,19 +45,20 @@ def lists(desk: Desk) -> None:
         if said is None:
             equal(desk.export("--dry-run", people=other), clean, "a French list gives the same")
         else:
-            done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"),
+            done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"),
                             people=other, code=2)
             check(said in done.stderr, done.stderr.strip())
     with open(other, "w", encoding="utf-8") as f:
         f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
-    done = desk.run("export", "--due", str(desk.day), "--dry-run", people=other)
+    done = desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", people=other)
     check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
-    done = desk.run("export", "--due", str(desk.day), "--dry-run", "--except=home", people=other)
+    done = desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", "--except=home",
+                    people=other)
     check("bank files have only" not in done.stderr, "but only for a file that has her")
     for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
-        check(said in desk.run("export", *arguments, code=2).stderr, f"refused: {said}")
+        check(said in desk.run("ledger", "export", *arguments, code=2).stderr, f"refused: {said}")
     check(desk.records() == before and not os.path.exists(desk.path("out")),
           "none of this recorded or wrote anything")
 
@@ -90,13 +91,13 @@ def file_later(desk: Desk) -> None:
         return str(listed["batches"][0]["file"])
 
     def written(out: str) -> bytes:
-        desk.run("export", "--batch", name, "--out", desk.path(out))
+        desk.run("ledger", "export", "--batch", name, "--out", desk.path(out))
         equal(os.listdir(desk.path(out)), [f"{name}.xml"], "--batch writes one file")
         return read(os.path.join(desk.path(out), f"{name}.xml"))
 
     due = str(desk.day + datetime.timedelta(21))
-    said = desk.run("export", "--due", due, "--orders-only", "--edition=2009", "--text=July",
-                    "--out", desk.path("no-files"), "--json").stdout
+    said = desk.run("ledger", "export", "--due", due, "--orders-only", "--edition=2009",
+                    "--text=July", "--out", desk.path("no-files"), "--json").stdout
     names = [batch["batch"] for batch in json.loads(said)["open"]]
     name = names[0]
     equal(os.listdir(desk.path("no-files")), [], "--orders-only writes no file")
@@ -112,7 +113,8 @@ def file_later(desk: Desk) -> None:
     equal(desk.records(), before, "a previewed withdrawal records nothing")
     for one in names:
         desk.bench.run("bank", "withdraw", SOLAR, one)
-    check("no open order" in desk.run("export", "--batch", name, "--out", desk.path("none"),
+    check("no open order" in desk.run("ledger", "export", "--batch", name, "--out",
+                                      desk.path("none"),
                                       code=1).stderr, "a withdrawn batch has no file")
 
 
@@ -126,7 +128,7 @@ def export_twice(desk: Desk) -> Any:
     old = desk.export("--edition", "2009", out="old")
     equal([pain_rules.read(read(b["file"]))[0] for b in old["batches"]],
           ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
-    later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)),
+    later = json.loads(desk.run("ledger", "export", "--due", str(desk.day + datetime.timedelta(7)),
                                 "--json", "--out", desk.path("later")).stdout)
     check(not later["batches"] and len(later["open"]) == 2 and desk.records() == before,
           "for another day nothing is ordered or written")

@@ -87,7 +87,7 @@ def joint_import(care: Desk, recovery: Desk) -> None:
     check("ambiguous" in care.run("import", statement, *BOTH, f"--assign={ref}=els", code=2).stderr,
           "nor is the contract of an assignment")
     halves = (f"--split={ref}={CARE}/els:15", f"--split={ref}={RECOVERY}/els:15")
-    care.book(statement, *BOTH, *halves, "--unsigned", care.path("requests"))
+    care.book(statement, *BOTH, *halves, "--out", care.path("requests"))
     request = json.loads(Path(care.path("requests")).read_text("utf-8"))
     check(request["atomic"] and [e["contract"] for e in request["events"]] == [CARE, RECOVERY],
           "a split across contracts is one request")
@@ -134,7 +134,7 @@ def own_money(care: Desk, _recovery: Desk) -> None:
             care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
     for name in ("care-office", "care", "care-recovery"):
         care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
-    check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
+    check("omit --reprint" in care.run("ledger", "export", "--batch=1", "--reprint", code=2).stderr,
           "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
     equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")

@@ -241,7 +241,8 @@ def lowered_credit(desk: Desk) -> None:
     equal(too_high(), [], "the order pays what she is owed")
     adjust("-50 EUR")
     owed = f"{float(amount.split()[0]) - 450:.2f} EUR"
-    said = desk.run("export", "--batch", batch["batch"], "--out", desk.path("lowered")).stderr
+    said = desk.run("ledger", "export", "--batch", batch["batch"], "--out",
+                    desk.path("lowered")).stderr
     check(f"transfers {amount} to cat, who is now owed {owed}" in said, f"its file warns: {said}")
     equal(too_high(), [("cat", amount, owed)], "and the order is listed")
     desk.bench.run("bank", "withdraw", desk.contract, batch["batch"])
@@ -354,7 +355,7 @@ def closed_account(desk: Desk, clock: Any) -> None:
     def without_archive() -> tuple[list[tuple[str, bool]], bool]:
         """How he is told to pay, and whether he is debited, where the rejected file is missing."""
         where = ("--directory", desk.path("no-archive"))
-        desk.bench.run("directory", "store", desk.people, "--contract", desk.contract, "--owner",
+        desk.bench.run("directory", "store", desk.contract, desk.people, "--owner",
                        desk.own, *where)
         cases = desk.bench.json("dues", "show", desk.contract, "bob", *where)["cases"]
         [payments] = (case["payments"] for case in cases if case["id"] == "X-2")

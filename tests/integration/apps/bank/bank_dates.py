@@ -23,7 +23,8 @@ def rejected_by_the_bank(desk, board, bank):
     equal(states(report), [("ines", "open")], "the party that books keeps a rejection")
     command = f"bank withdraw {desk.contract} {batch['batch']} ines --reason FF01"
     check(command in report["rejections"][0]["why"], "and is told who must run what")
-    check(command in desk.run("export", "--due", str(desk.day), "--dry-run", profile=board).stderr,
+    check(command in desk.run("ledger", "export", "--due", str(desk.day), "--dry-run",
+                              profile=board).stderr,
           "so is the party that orders")
     equal(states(desk.book(profile=board)), [("ines", "withdrawn")], "whose import withdraws it")
 
@@ -91,7 +92,8 @@ def set_off(desk, collector, submit):
            base="500 EUR")
     desk.day += datetime.timedelta(70)
     submit("relieve", "tax.office", "audit.dam", id="W-001", amount="80 EUR", reason="Empty")
-    said = desk.run("export", "--due", str(desk.next_day()), "--dry-run", profile=collector).stdout
+    said = desk.run("ledger", "export", "--due", str(desk.next_day()), "--dry-run",
+                    profile=collector).stdout
     check("W-004" not in said, "her new bill is not debited, and the export sets nothing off")
     check("W-001 is owed 80.00 EUR: not refunded" in said, "the credit waits for the clock")
     submit("relieve", "tax.office", "audit.dam", id="W-002", amount="30 EUR", reason="Empty")
@@ -215,7 +217,7 @@ def main(bench, _args):
     desk.bank.receive(day(2), 30000, desk.ibans["piet"], "W-003")
     go(day(4))
     equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
-    bench.run("directory", "store", desk.people, "--contract", TAX, "--directory",
+    bench.run("directory", "store", TAX, desk.people, "--directory",
               desk.path("gateway"), profile=gateway)
     equal(json.loads(book(day(0), day(3)).stdout)["late"], [],
           "the bank imports with its own stored list")

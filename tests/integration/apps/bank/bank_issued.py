@@ -104,7 +104,7 @@ def killed(desk: Desk) -> None:
 def shared_account(desk: Desk) -> None:
     shared = shutil.copy(desk.people, desk.path("shared.csv"))
     edit(shared, desk.ibans["roof"], desk.ibans["home"])
-    preview = desk.run("export", "--due", str(desk.day),
+    preview = desk.run("ledger", "export", "--due", str(desk.day),
                        "--dry-run", people=shared).stdout
     check("same account as home" in preview and desk.ibans["home"] in preview,
           "a preview names a shared account")
@@ -133,7 +133,7 @@ def other_contract(desk: Desk) -> None:
     report = other.export("--dry-run", "--release", "roof")
     equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
           "a hold applies in the signer's other contract, until a new account or a release")
-    desk.bench.run("directory", "store", other.people, "--contract", other.contract, "--owner", OWN)
+    desk.bench.run("directory", "store", other.contract, other.people, "--owner", OWN)
     [heading, *rows] = read(other.people).decode().splitlines()
     with open(other.path("addresses.csv"), "w", encoding="utf-8") as f:
         print(f"{heading},street,postcode,city,country,vat,register", file=f)
@@ -148,7 +148,7 @@ def other_contract(desk: Desk) -> None:
 def holds(desk: Desk) -> None:
     sent = desk.export()
     come_back(desk, sent, bakery="AC04", home="MD07", roof="AC04")
-    copies = desk.run("export", "--due", sent["due"], "--reprint", "--json", "--out",
+    copies = desk.run("ledger", "export", "--due", sent["due"], "--reprint", "--json", "--out",
                       desk.path("copies"))
     equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
           "executed files can be reprinted")
@@ -207,7 +207,7 @@ def after_recovery(desk: Desk) -> None:
     equal(recovery["epoch"], 2, "the office learns of the recovery")
     equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
           [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
-    refused = desk.run("export", "--due", str(desk.day), "--except", "home",
+    refused = desk.run("ledger", "export", "--due", str(desk.day), "--except", "home",
                        "--dry-run", code=1)
     check("other orders" in refused.stderr, "their names are not given to other orders")
     equal(files(desk.export()), files(sent), "the same due date restores them")
@@ -220,11 +220,11 @@ def after_recovery(desk: Desk) -> None:
 
 def forgotten(desk: Desk) -> None:
     directory = ("--directory", desk.path("erasure"))
-    of_list = ("--contract", SOLAR, "--owner", OWN, *directory)
-    desk.bench.run("directory", "store", desk.people, *of_list)
+    of_list = ("--owner", OWN, *directory)
+    desk.bench.run("directory", "store", SOLAR, desk.people, *of_list)
     desk.export("--only", "collect", "--unsigned", desk.path("abandoned"), *directory,
                 "--release", "bakery", "--release", "home")  # it lacks the files of the holds
-    desk.bench.run("directory", "forget", "home", "--force", *of_list)
+    desk.bench.run("directory", "forget", "home", "--contract", SOLAR, "--force", *of_list)
     [plan] = json.loads(read(os.path.join(directory[1], SOLAR, "bank-plans.json"))).values()
     equal([party for party, fingerprint in plan["accounts"].items() if fingerprint], ["bakery"],
           "an erasure removes the fingerprint of her account")
@@ -282,7 +282,7 @@ def rejections(desk: MandateDesk) -> None:
 
 def transfer_abroad(desk: MandateDesk) -> None:
     desk.change("cy", iban=play_bank.iban("CH", 1), city="Chur", country="CH")
-    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json")
+    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json")
     check("without the payer's address" in done.stderr, "a missing address of the payer is named")
     desk.change(OWN, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR")
     verify(desk, json.loads(done.stdout))
@@ -333,7 +333,7 @@ def never_executed(desk: MandateDesk) -> None:
     equal(orders(report)["gus"]["previous_iban"], old, "and the report names the change")
     desk.execute(report)
     desk.owe("dee")
-    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
                     "--directory", desk.path("pruned"))
     check("debits of dee may be deleted" in done.stderr, "a history that is gone causes a warning")
     desk.withdraw(json.loads(done.stdout))
@@ -391,7 +391,7 @@ def lapse(desk: MandateDesk) -> None:
 def early_upload(desk: MandateDesk) -> None:
     desk.day += datetime.timedelta(49)
     due = desk.next_day()
-    done = desk.run("export", "--due", str(due), "--dry-run")
+    done = desk.run("ledger", "export", "--due", str(due), "--dry-run")
     check(f"on {due - datetime.timedelta(14)} or later" in done.stderr,
           "the export says from when banks take a file")
 

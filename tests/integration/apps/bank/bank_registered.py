@@ -20,7 +20,7 @@ CHECKER, SUCCESSOR, THIRD = "enedis", "tax.collector", "council.dam"
 
 
 def store(desk: Desk, *options: str) -> None:
-    desk.bench.run("directory", "store", desk.people, "--contract", SOLAR, "--owner", OWN, *options)
+    desk.bench.run("directory", "store", SOLAR, desk.people, "--owner", OWN, *options)
 
 
 def answer(desk: Desk, verb: str, party: str) -> None:
@@ -43,7 +43,7 @@ def refused(desk: Desk, what: str, *options: str) -> None:
 
 def registered_by_another(desk: Desk) -> None:
     check("not checked" not in warnings(desk), "an unregistered list alone causes no warning")
-    desk.bench.run("directory", "store", desk.people, "--contract", SOLAR, "--owner", CHECKER,
+    desk.bench.run("directory", "store", SOLAR, desk.people, "--owner", CHECKER,
                    "--register", "--directory", desk.path("checker"))
     check(f"{CHECKER} has registered its people list, but {OWN} has not" in warnings(desk),
           "another role's registration does not pass for the exporter's")
@@ -155,12 +155,12 @@ def successor(desk: Desk, clock: Clock) -> None:
         bench.wait_for_time(today + datetime.timedelta(days - 1), SOLAR, SUCCESSOR, profile)
 
     advance(3)
-    former = desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
+    former = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("refused"),
                       profile=bench.role(OWN), code=(1, 2))
     check("no longer in office" in former.stderr, "the former organiser is told why")
     edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")
     edit(desk.people, desk.ibans[OWN], play_bank.iban("AT", 1))
-    bench.run("directory", "store", desk.people, "--contract", SOLAR, "--register", profile=profile)
+    bench.run("directory", "store", SOLAR, desk.people, "--register", profile=profile)
     report = desk.export(profile=profile)
     equal((ordered(report), list(left(report, "own_waiting"))), ({"roof": -45770}, ["home"]),
           "the successor pays unchanged accounts at once, and her own account waits")

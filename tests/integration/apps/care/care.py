@@ -68,7 +68,7 @@ def claim(care, key):
 def postings(care, done):
     """What the record of an event moved."""
     position = done["outcomes"][0]["position"]
-    record = care.bench.lines("watch", "--from", str(position))[0]
+    record = care.bench.lines("ledger", "watch", "--from", str(position))[0]
     return [(f"{e[3]}[{e[4][0]}]" if e[4] else e[3], f"{e[5]}[{e[6][0]}]" if e[6] else e[5], e[7])
             for e in record["effects"] if e[0] == "transfer"]
 
@@ -151,25 +151,25 @@ def letters(care):
     """Each decision again, outside the ledger, from what was recorded: the same bytes. Then its letter,
     from the same file and from a node, which checks what it evaluates against the recorded hash."""
     bench = care.bench
-    recorded = [r for r in bench.lines("watch", "--contract", CARE) if r["kind"] == "event"]
+    recorded = [r for r in bench.lines("ledger", "watch", "--contract", CARE) if r["kind"] == "event"]
     times = iter([r["outcome"]["now"] for r in recorded])
     path = os.path.join(bench.folder, "care.jsonl")
     with open(path, "w", encoding="utf-8") as f:
         for line in care.said:
             f.write(json.dumps(dict(line, now=next(times)) if "event" in line else line) + "\n")
-    out = bench.run("rules", "run", care.texts["care"], path).stdout.splitlines()
+    out = bench.run("contract", "run", care.texts["care"], path).stdout.splitlines()
     again = [json.loads(line) for line in out]
     check([(r["outcome"], r["effects"]) for r in recorded]
           == [(r["outcome"], r["effects"]) for r in again],
           f"{len(again)} decisions are recomputed alone, to the byte")
     number = {r["position"]: i for i, r in enumerate(recorded)}
     for name, lang, words in LETTERS:
-        told = bench.json("explain", str(care.decided[name]), "--lang", lang)
+        told = bench.json("request", "explain", str(care.decided[name]), "--lang", lang)
         missing = [w for w in words if w not in told["words"]]
         check(not missing, f"the letter about {name} ({lang}) says {words[0]} {missing or ''}")
         if care.decided[name] in number:
             one = again[number[care.decided[name]]]
-            alone = bench.run("rules", "explain", "--lang", lang, care.texts["care"], path, str(one["n"]))
+            alone = bench.run("contract", "explain", "--lang", lang, care.texts["care"], path, str(one["n"]))
             check(told["words"].strip() == alone.stdout.strip() and told["trace"] == one["trace"],
                   "a node tells it in the same words, of the trace whose hash is recorded")
 
@@ -177,9 +177,9 @@ def letters(care):
 def own_reasons(bench):
     """With closed books a holder reads why her claims were refused or cut, and of nobody else."""
     folder = os.path.join(bench.folder, "holder.h")
-    said = bench.json("party", "profile", "holder.h", "--dir", folder)
+    said = bench.json("party", "write-profile", "holder.h", "--dir", folder)
     shutil.copy(os.path.join(bench.folder, "holder.h.key"), said["key"])
-    out = bench.run("rows", CARE, "reason", "--json", profile=os.path.join(folder, "profile.json"))
+    out = bench.run("row", "list", CARE, "reason", "--json", profile=os.path.join(folder, "profile.json"))
     keys = [json.loads(line)["key"] for line in out.stdout.splitlines()]
     check(keys == [["AG-h/1/1", "R14"], ["AG-h/1/2", "R14"]], f"the holder reads her reasons: {keys}")
 
@@ -219,7 +219,7 @@ def timer_while_down(care, clock):
     check(rung == {"at": stamp, "times": 1},
           f"a timer due at {stamp}, while every node was down, fired with its own time")
     care.submit("lab.timer", "wind", PAYER, id=3, wake=day(-9) + "T00:00:00Z")
-    fired = [r["outcome"]["now"] for r in bench.lines("watch", "--contract", "lab.timer")
+    fired = [r["outcome"]["now"] for r in bench.lines("ledger", "watch", "--contract", "lab.timer")
              if r["action"] == "ring"]
     check(fired.count(stamp) == 1, "it fired once")
 

@@ -54,7 +54,7 @@ restore() {
     kill -KILL "$(cat "$1.care")"
     wait "$(cat "$1.care")" || true
     rm -r "$1.care" "care/$1/data"
-    eventually concordat vote "$3" yes --profile ../social/care/profile.json &
+    eventually concordat proposal vote "$3" yes --profile ../social/care/profile.json &
     concordat-configure care --replace-node --wait 60
     [ "$(cat "care/$2/head.key.pub")" = "$kept" ]
     [ "$(cat "care/$1/head.key.pub")" != "$lost" ]

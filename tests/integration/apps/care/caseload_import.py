@@ -83,7 +83,7 @@ def first_import(north):
 
     requests = os.path.join(bench.folder, "requests.jsonl")
     north.run("--out", requests, rows=north.rows[:2])
-    bench.run("sign", requests, "--as", north.party, profile=north.profile)
+    bench.run("request", "sign", requests, "--as", north.party, profile=north.profile)
     bench.run("submit", requests, profile=north.profile)
     began = time.monotonic()
     done = north.load()

@@ -15,12 +15,13 @@ def check_default():
     check(text.startswith("usage: deploy/demo energy"), "the default story is energy")
     for option in "--data FILE [FILE ...]", "--keep", "--build BUILD", "--no-build":
         check(f"[{option}]" in text or f"| {option}]" in text, f"it has the released {option}")
-    for story in Path(harness.ROOT, "deploy/stories").glob("*.py"):
-        check(f"\n  {story.stem} " in text, f"its help lists {story.stem}")
+    for story in Path(harness.ROOT, "apps").glob("*/story.py"):
+        check(f"\n  {story.parent.name} " in text, f"its help lists {story.parent.name}")
 
 
 def check_city(bench):
-    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/stories/city.py", "--no-build",
+    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/run_story.py", "city",
+                           "--no-build",
                            "--build", bench.build, "--json", "--dir", bench.lab.folder,
                            "--lab-option=--no-pages"], stdout=subprocess.PIPE, text=True)
     check(done.returncode == 0, f"the city demo exits with {done.returncode}")
@@ -37,15 +38,15 @@ def check_city(bench):
         """The one result that the resident's own key can read."""
         return bench.json(*arguments, profile=f"{story['dir']}/as-{resident['party']}/profile.json")
 
-    bill = read("bill", contracts["energy"], story["invoice"]["month"][:7],
+    bill = read("invoice", "write", contracts["energy"], story["invoice"]["month"][:7],
                 "--member", resident["party"])
     equal(f"{bill['owed_cents'] / 100:.2f} EUR", story["invoice"]["amount"], "she owes her invoice")
-    sheet = read("rows", contracts["care"], "timesheet")["row"]
+    sheet = read("row", "list", contracts["care"], "timesheet")["row"]
     equal((sum(line["minutes"] for line in sheet["lines"]), sheet.get("claim")),
           (60 * story["timesheet"]["hours"], None), "her child's hours are not claimed yet")
-    tax = read("rows", contracts["tax"], "bill")["row"]
+    tax = read("row", "list", contracts["tax"], "bill")["row"]
     equal((tax["amount"], tax["status"]), (story["tax"]["amount"], "due"), "her tax is due")
-    wallet = read("balance", f"{contracts['currency']}/wallet[{resident['party']}]")
+    wallet = read("account", "show", f"{contracts['currency']}/wallet[{resident['party']}]")
     equal(wallet["amount"], story["wallet"]["amount"], "her wallet is funded")
     deployed = Path(story["dir"], "care.rules").read_text(encoding="utf-8")
     check(f"contract {contracts['care']} " in deployed, "the demo leaves care's source to change")

@@ -36,7 +36,7 @@ def verify(story, *arguments, code=0):
 
 
 def certify(story, *arguments, code=0):
-    return run(story, "cli/concordat", "certify", REGISTER, *arguments, code=code)
+    return run(story, "cli/concordat", "document", "certify", REGISTER, *arguments, code=code)
 
 
 def parts_of(story, name):
@@ -79,7 +79,7 @@ def unentitled(story):
     for kind, code, reason in (("Diplôme", 1, "rejected"), ("agreement", 0, "entitled issuer")):
         args = ["id=X", "no=1", f"type={kind}", f"seal={seal}", "since=2026-01-01"]
         run(story, "cli/concordat", "submit", REGISTER, "register", f"--as={ISSUER}",
-            "--save=request", "--receipt=receipt", *(f"--arg={arg}" for arg in args), code=code)
+            "--out=request", "--receipt=receipt", *(f"--arg={arg}" for arg in args), code=code)
         request, receipt = ((story.folder / "permits" / name).read_bytes()
                             for name in ("request", "receipt"))
         position = receipt.split(b"\nindex ")[1].split()[0].decode()

@@ -29,7 +29,7 @@ class Contract:
     def submit(self, signers, event, command="submit", code=0, **args):
         words = [word for who in signers.split() for word in ("--as", who)]
         words += [word for name, value in args.items() for word in ("--arg", f"{name}={value}")]
-        return self.bench.run(command, self.name, event, *words, code=code,
+        return self.bench.run(*command.split(), self.name, event, *words, code=code,
                               profile=self.profile(*signers.split())).stdout
 
     def balance(self, who, family):
@@ -43,8 +43,8 @@ def currency(coins):
     coins.submit(BANK, "buy", ref="1", who="eve", paid="5 EUR")
 
     def dry_runs():
-        return [coins.submit("eve", "pay", "simulate", code=code, to_who="bob", coins=amount,
-                             memo="").split(maxsplit=1)[1]  # without the position
+        return [coins.submit("eve", "pay", "submit --dry-run", code=code, to_who="bob",
+                             coins=amount, memo="").split(maxsplit=1)[1]  # without the position
                 for amount, code in (("1 CIG", 0), ("2000 CIG", 1))]
     empty = dry_runs()
     coins.submit(BANK, "buy", ref="2", who="bob", paid="1234.56 EUR")

@@ -261,7 +261,7 @@ def paper(e):
                          ("add up to 7", (3, 3, 1)), ("has to sign as well", (0, 0, 3))):
         fails(words, e.run, "paper", totals(*votes), "--ballots=3", party=CLERK)
     request = e.folder / "paper.request"
-    fails("", e.run, "paper", totals(0, 0, 3), "--ballots=3", "--save", request, party=CLERK)
+    fails("", e.run, "paper", totals(0, 0, 3), "--ballots=3", "--out", request, party=CLERK)
     e.story.run("request", "sign", request, "--as", OBSERVER, party=OBSERVER)
     e.story.run("submit", request, party=OBSERVER)
     assert outcome() == [(4, 0, False, False), (3, 3, True, False), (2, 0, True, False)]
@@ -285,7 +285,7 @@ def exports(e):
         public += base64.b64decode(part["data"])
     for name in INSTITUTIONS:
         path = e.folder / f"{name}.bel"
-        report = json.loads(e.run("export", path, "--node", name, "--json"))
+        report = json.loads(e.run("ledger", "export", path, "--node", name, "--json"))
         assert [one["box"] for one in report["discarded"]] == ["social.box"] * 4
         assert path.read_bytes() == public and report["counted"] == len(VOTES)
     fails("exists", e.run, "export", path)

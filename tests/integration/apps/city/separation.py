@@ -30,8 +30,8 @@ class City:
         pages = Path(bench.build, "pages")
         equal(web_site.build(str(pages)), 0, "the web UI is built")
         self.story: dict[str, Any] = json.loads(subprocess.run(
-            [sys.executable, f"{harness.ROOT}/deploy/stories/city.py", "--separate", "--no-build",
-             "--build", bench.build, "--json", "--dir", bench.lab.folder,
+            [sys.executable, f"{harness.ROOT}/deploy/run_story.py", "city", "--separate",
+             "--no-build", "--build", bench.build, "--json", "--dir", bench.lab.folder,
              f"--lab-option=--pages={pages / 'served'}"],
             stdout=subprocess.PIPE, text=True, check=True).stdout)
         self.folders = {path: Path(one["dir"]) for path, one in self.story["ledgers"].items()}
@@ -39,7 +39,8 @@ class City:
 
     def keys(self, path: str, party: str, contract: str, table: str) -> list[list[str]]:
         profile = self.folders[path] / f"as-{party}/profile.json"
-        return [row["key"] for row in self.bench.lines("rows", contract, table, profile=profile)]
+        return [row["key"] for row in self.bench.lines("row", "list", contract, table,
+                                                       profile=profile)]
 
     def care_names(self) -> set[str]:
         """All parties of the care list, and the random part of each agreement's ID."""

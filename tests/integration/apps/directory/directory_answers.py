@@ -80,7 +80,7 @@ def unregistered_list(office: Office, terms: Terms) -> None:
     kept = office.stored.with_name(f"{SUCCESSOR}.csv")
     intact = shutil.copy2(kept, office.desk.path("intact.csv"))
     kept.write_text("not a people list\n")
-    said = office.run("directory", "store", office.file, "--contract", SOLAR).stderr
+    said = office.run("directory", "store", SOLAR, office.file).stderr
     check(f"{kept.name} has errors" in said, "a damaged file of her successor does not stop her")
     shutil.copy2(intact, kept)
     equal(office.paid()["roof"], new, "her successor's list does")

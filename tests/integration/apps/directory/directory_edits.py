@@ -322,7 +322,7 @@ def released(office: Office) -> None:
         return old("bank", "export", SOLAR, "--due", office.desk.day, "--dry-run",
                    "--out", office.desk.path("out"))
 
-    stored = old("directory", "store", office.file, "--contract", SOLAR, "--register",
+    stored = old("directory", "store", SOLAR, office.file, "--register",
                  "--checker", CHECKER)
     equal(stored.returncode, 0, "release 0.4.0 stores the list")
     as_released = office.files()

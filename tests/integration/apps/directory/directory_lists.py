@@ -28,7 +28,7 @@ def without_index(office: Office) -> None:
           "a list of 0.3.0 names her, the organiser and her supplier")
     equal(sorted(office.paid()), MEMBERS, "and accounts")
     old, new = office.move_account("roof", 1)
-    shown = office.store("--check")["changes"]
+    shown = office.store("--dry-run")["changes"]
     equal([(c["party"], c["account"], c["fields"]) for c in shown],
           [("roof", True, [{"field": "iban", "old": old, "new": new}])], "a change is shown")
     equal(list(office.files()), [office.stored], "lookups and previews write nothing")
@@ -91,10 +91,10 @@ def saved_again(office: Office) -> None:
     text = "\n".join([heading, *reversed(rows)]).replace(",", ";").replace(" ", "\u00a0 ")
     iban = office.desk.ibans["home"]
     text = text.replace(iban, f"{iban[:4].lower()} {iban[4:]}").replace("é", "e\u0301")
-    equal(office.store("--check", file=office.variant(text.encode("utf-16")))["changes"], [],
+    equal(office.store("--dry-run", file=office.variant(text.encode("utf-16")))["changes"], [],
           "order, encoding, accents, separators and spacing are no changes")
     twice = office.file.read_bytes().replace(office.desk.ibans["bakery"].encode(), iban.encode())
-    equal(office.store("--check", file=office.variant(twice))["shared"],
+    equal(office.store("--dry-run", file=office.variant(twice))["shared"],
           [{"iban": iban, "parties": ["bakery", "home"]}], "a shared account is named")
 
 
@@ -114,7 +114,8 @@ def bad_files(office: Office) -> None:
     os.truncate(huge := office.variant(whole), 513 << 20)
     check("512 MiB" in office.refusal(huge, code=2), "refused: too large")
     few = office.variant(whole[:whole.index(b"bakery,")])
-    equal(office.store("--check", "--remove-missing", file=few)["removed"], 3, "unless it is meant")
+    equal(office.store("--dry-run", "--remove-missing", file=few)["removed"], 3,
+          "unless it is meant")
 
 
 def foreign_list(office: Office) -> None:
@@ -199,7 +200,7 @@ def erased_from_workbook(office: Office) -> None:
     equal(office.stored.read_text("utf-8-sig").splitlines()[1:],
           ['"2";"\'+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%;1961-05-06'],
           "the other rows remain")
-    equal([c["kind"] for c in office.store("--check", file=path)["changes"]], ["added"],
+    equal([c["kind"] for c in office.store("--dry-run", file=path)["changes"]], ["added"],
           "and read the same")
     check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")
     check("-1.62" in office.run("directory", "forget", "home", "--contract", SOLAR, code=1).stderr,

@@ -21,7 +21,7 @@ REGISTRY, CHECKER, SUCCESSOR = "registry.directory", "audit", "next.organiser"
 
 def unsigned(office: Office, *words: object) -> list[bytes]:
     path = Path(office.desk.path("requests.jsonl"))
-    office.run(*words, "--contract", SOLAR, "--unsigned", path)
+    office.run(*words, "--out", path)
     return path.read_bytes().splitlines()
 
 
@@ -43,11 +43,12 @@ def problems(report: Any) -> list[tuple[str | None, str]]:
 
 
 def first_load(office: Office) -> None:
-    check("appoint --as" in office.run("directory", "store", office.file, "--contract", SOLAR,
-                                       "--register", "--check").stderr,
+    check("appoint --as" in office.run("directory", "store", SOLAR, office.file,
+                                       "--register", "--dry-run").stderr,
           "registering without a checker says how to get one")
     city = office.with_residents(4000)
-    requests = unsigned(office, "directory", "store", city, "--register", "--checker", CHECKER)
+    requests = unsigned(office, "directory", "store", SOLAR, city, "--register", "--checker",
+                        CHECKER)
     sign(office, requests[:1])
     check("partly signed" in office.export(code=1).stderr, "half a first load pays nobody")
     office.store(file=city)
@@ -83,7 +84,7 @@ def seen_by_others(office: Office) -> None:
         return office.names("home")["names"]["roof"], set(printed)
 
     office.edit("Holder roof", "Rosa Dach")
-    requests = unsigned(office, "directory", "store", office.file)
+    requests = unsigned(office, "directory", "store", SOLAR, office.file)
     equal(seller(), ("Holder roof", {"Holder roof"}), "others do not see an unsigned name")
     sign(office, requests)
     equal(seller(), ("Rosa Dach", {"Rosa Dach"}), "but they see a signed one")
@@ -93,12 +94,12 @@ def seen_by_others(office: Office) -> None:
 def changed_account(office: Office) -> None:
     outdated = office.variant(office.file.read_bytes())
     old, _ = office.move_account("roof", 1)
-    unsigned(office, "directory", "store", office.file)
+    unsigned(office, "directory", "store", SOLAR, office.file)
     equal((office.paid()["roof"], office.names("roof")["own"]["proof"]["values"][0]), (old, old),
           "an upload that is not signed changes no account")
     equal(office.verify()["unsigned"], ["roof"], "verify mentions it")
     _, new = office.move_account("roof", 2)
-    requests = unsigned(office, "directory", "store", office.file)
+    requests = unsigned(office, "directory", "store", SOLAR, office.file)
     salt = office.names("roof")["own"]["proof"]["salt"]
     check(not re.search(f"Holder|Rosa|{new}|{salt}", requests[0].decode()),
           "requests have only hashes")
@@ -170,7 +171,7 @@ def restored(office: Office) -> None:
     check("--lost" in office.refusal(office.file, code=1), "and is not replaced by accident")
     office.restore(backup)
     equal(problems(office.verify()), [], "the restored folder verifies")
-    sign(office, unsigned(office, "directory", "forget", "r0000000"))
+    sign(office, unsigned(office, "directory", "forget", "r0000000", "--contract", SOLAR))
     check(all(map(office.holds, traces)), "an erasure waits for its signature")
     office.run("directory", "forget", "r0000000", "--contract", SOLAR)
     check(not office.holds(*traces), "and then removes name, account and salt")
@@ -187,7 +188,7 @@ def restored(office: Office) -> None:
     equal(sorted(office.paid()), MEMBERS, "the current list repairs it without a new wait")
     check("r0000000 was erased" in office.refusal(office.with_residents(1), code=2),
           "an old spreadsheet does not undo the erasure")
-    requests = unsigned(office, "directory", "store", office.with_residents(1), "--readmit")
+    requests = unsigned(office, "directory", "store", SOLAR, office.with_residents(1), "--readmit")
     equal(office.verify()["erased"], [], "a person who returns is not erased again")
     sign(office, requests)
 
@@ -198,7 +199,7 @@ def killed(office: Office) -> None:
     moments = {"while writing": lambda: any(office.stored.parent.glob(".tmp/*")),
                "while signing": lambda: office.desk.records() > before}
     for name, has_come in moments.items():
-        with subprocess.Popen([office.bench.cli, "directory", "store", city, "--contract", SOLAR,
+        with subprocess.Popen([office.bench.cli, "directory", "store", SOLAR, city,
                                "--directory", office.directory, "--profile", office.profiles[OWN]],
                               stdout=subprocess.DEVNULL) as store:
             while store.poll() is None and not has_come():
@@ -252,11 +253,11 @@ def imported_members(office: Office) -> None:
     def run(account: int, *options: object) -> Any:
         file = office.variant(f"Member number,Meter,Name,IBAN\norganiser,,Club,\n"
                               f"1,14000000000001,Ida,{play_bank.iban('FR', account)}\n".encode())
-        return office.json("community", "import", "members", file, "--contract", contract, *options)
+        return office.json("community", "import", "members", contract, file, *options)
 
-    check("directory" not in run(1, "--check"), "an import stores no list by default")
+    check("directory" not in run(1, "--dry-run"), "an import stores no list by default")
     requests = Path(office.desk.path("import.jsonl"))
-    equal(run(1, "--register", "--unsigned", requests)["directory"]["count"], 2, "--register does")
+    equal(run(1, "--register", "--out", requests)["directory"]["count"], 2, "--register does")
     sign(office, requests.read_bytes().splitlines())
     later = run(2)
     equal((later["there"], later["directory"]["changed"]), (1, 1), "and so does each later import")

@@ -57,9 +57,9 @@ on fund(who: party, amount: EUR) signed by anyone as funder dated day(now, "UTC"
 '''
 
 
-def importer(bench, contract, event, command="list", profile=None):
+def importer(bench, contract, event, command="request import", profile=None):
     def run(text, *options, code=0):
-        done = bench.run("import", command, write(bench, "list.csv", text), "--contract", contract,
+        done = bench.run(*command.split(), contract, write(bench, "list.csv", text),
                          "--event", event, "--json", *options, code=code,
                          profile=profile or bench.role(OFFICE))
         return {**json.loads(done.stdout or "{}"), "stderr": done.stderr}
@@ -81,7 +81,7 @@ def tax_roll(bench):
     roll = "Roll, 2026\nID;Payer;Owner;Value (€)\nA1;Ann;A. Roy;250.000\nA2;bob;B. Roy;1.200,50\n"
     check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
     options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
-    preview = assess(roll, *options, "--check", code=1)
+    preview = assess(roll, *options, "--dry-run", code=1)
     check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
           and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
     check("secret --batch" in preview["stderr"], "and warns that request IDs survive erasure")
@@ -98,9 +98,9 @@ def repetitions(bench):
     check("list.csv:3" in donate("amount\n5\nfive\n", code=2)["stderr"], "a bad value stops all")
     equal(counts(donate("amount\n5\n5\n7\n")), (3, 0, 0), "equal rows are separate events")
     edited = "Betrag;Notiz\n7,00 €;a\n1;b\n5;c\n5;d\n"
-    donate(edited, "--unsigned", f"{bench.folder}/requests")
+    donate(edited, "--out", f"{bench.folder}/requests")
     request = json.loads(Path(bench.folder, "requests").read_text("utf-8"))
-    check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--unsigned has the new row")
+    check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--out has the new row")
     equal(counts(donate(edited)), (1, 0, 3), "order and notation do not make a row new")
     equal(counts(donate("amount\n7\n", "--batch", "May")), (1, 0, 0), "another batch does")
     spend = importer(bench, "club", "spend", profile=bench.lab.profile)
@@ -119,14 +119,14 @@ def skipped_rows(bench):
     february = "month;amount\nFebruary;85\nFebruary;120\n"
     [row] = donate(february)["skipped_rows"]
     check(row["line"] == 3, "the row that equals last month's is named")
-    said = bench.run("request", "import", write(bench, "list.csv", february), "--contract=club",
+    said = bench.run("request", "import", "club", write(bench, "list.csv", february),
                      "--event=donate", profile=bench.role(OFFICE)).stderr
     check(f'list.csv:3: skipped, recorded on {row["recorded"]}: {{"amount": "120 EUR"}}' in said
           and "list.csv:2: skipped" in said and "--batch" in said, "with its time and the remedy")
     fund = importer(bench, "club", "fund")
     reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
     check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
-    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--check")["stderr"]
+    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run")["stderr"]
     for notice in ("taken for a title", "repeats the header", "has no heading", "EUR is assumed"):
         check(notice in said, f"a notice says: {notice}")
 
@@ -134,7 +134,7 @@ def skipped_rows(bench):
 def replaced_rows(bench):
     charge = importer(bench, "club", "charge")
     rows = "who;text;amount\nclub.m1;Key;4\nclub.m1;Repair;30\nclub.m1;Repair;12\nclub.m1;Key;4\n"
-    for options in (["--check"], [], ["--check"]):
+    for options in (["--dry-run"], [], ["--dry-run"]):
         said = charge(rows, *options)["stderr"]
         check("line 4 replaces line 3" in said and "changes nothing" in said
               and said.count("replaces") == 1 and "separate" not in said, "replaced rows are named")
@@ -202,15 +202,15 @@ def workbooks(bench):
             ("Don", "[h]:mm", "List", None), ("Don en k€", "#,##0,", "List", None),
             ("Don en k€", '0 "€"', "List", None)):
         save([[heading], [2500]], number_format, sheet)
-        done = bench.run("request", "import", path, "--contract=club", "--event=donate", "--check",
+        done = bench.run("request", "import", "club", path, "--event=donate", "--dry-run",
                          f"--column=amount={heading}", code=0 if expected else 2,
                          profile=bench.role(OFFICE))
         check(f'"{expected}"' in done.stdout if expected else not done.stdout,
               f"2500 under '{heading}' as {number_format} is {expected or 'refused'}")
     check("[More]: this sheet is skipped" in done.stderr, "a second sheet is named")
     save([["kind", "since", "free", "part"], ["land", "2026-03-01", 0, 1.5]], "0%")
-    done = bench.run("request", "import", path, "--contract=town.tax", "--event=set_rate",
-                     "--check", code=(0, 1), profile=bench.role(OFFICE))
+    done = bench.run("request", "import", "town.tax", path, "--event=set_rate",
+                     "--dry-run", code=(0, 1), profile=bench.role(OFFICE))
     check('"150 pct"' in done.stdout, "a percentage is read as it is shown")
     for unit, code in (("Wh", 0), ("kWh", 2)):
         save([["ts", "c01"], ["2025-11-04T09:00:00Z", 250]], f'0 "{unit}"')
@@ -225,7 +225,7 @@ def other_events(bench):
     check(counts(enrol(voters, "--split")) == (3, 0, 0)
           and len(bench.lines("row", "list", "club", "roll", profile=bench.role(OFFICE))) == 4,
           "rows become the items of a list argument")
-    fund = importer(bench, "club", "fund", "members")
+    fund = importer(bench, "club", "fund", "community import members")
     equal(fund("who,amount\neve,1\n", "--as", OFFICE)["admitted"], 1,
           "an event that anyone may sign is evaluated for its signer")
     check("donate" in importer(bench, "club", "give")("a\n", code=2)["stderr"], "events are listed")

@@ -162,7 +162,7 @@ def set_up(story: Story) -> None:
     story.register(MANAGER, MAILER)
     story.deploy("community", Path(harness.ROOT, "apps/energy/demo/community.yaml"),
                  effective=care.month(story, -1))
-    story.run("community", "import", "members", members(story), "--contract", SOLAR,
+    story.run("community", "import", "members", SOLAR, members(story),
               "--register", party=MANAGER)
     mail_profile(story)
 
@@ -193,7 +193,7 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
     month, out = care.month(story, -1), story.folder / "bills"
     fees = story.write("fees.csv", "member number;text;amount\n" + "".join(
         f"{n};Fee;30.00\n" for n in range(1, MEMBERS + 1)))
-    story.run("request", "import", fees, "--contract", SOLAR, "--event=charge",
+    story.run("request", "import", SOLAR, fees, "--event=charge",
               f"--arg=period={month}", party=MANAGER)
     story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
     write = ["invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out, "--json"]
@@ -254,10 +254,9 @@ def invoices(mail: Mail) -> None:
             check(stuck["failing_since"] <= stuck["alive"], "and since when it fails")
             later.enter_context(relay.running())
             wait_for(lambda: len(relay.received) == BEFORE_KILL, "they arrive after the outage")
-        mail.story.run("directory", "split-archive", SOLAR, party=MANAGER)
         with mail.service():
             wait_for(lambda: mail.log.read_text().count("sent document") == MEMBERS - BEFORE_KILL,
-                     "the rest is sent after SIGKILL, from the split archive")
+                     "the rest is sent after SIGKILL")
         messages, relay.hang_at = relay.take(), 0
         got = {message["To"]: attachment(message) for message in messages}
         refused = issued.pop("m7@members.example")
@@ -622,7 +621,7 @@ def succession(mail: Mail) -> None:
     settings: dict[str, Any] = {"contracts": [name], "state": "succession"}
     terms = Path(harness.ROOT, "apps/energy/demo/community.yaml").read_text("utf-8")
     story.deploy("community", story.write("next.yaml", terms.replace(SOLAR, name)), effective=since)
-    story.run("community", "import", "members", people, "--contract", name, "--register",
+    story.run("community", "import", "members", name, people, "--register",
               party=MANAGER)
     mail.once(**settings)
     story.register(successor)

@@ -86,7 +86,7 @@ def bank_entries(c):
 def tiny_price(c):
     typo = c.home / "typo.csv"
     typo.write_text(c.list.read_text("utf-8").replace(";0,105;", ";0,00105;"), "utf-8")
-    said = c.run("community", "import", "members", typo, "--contract", c.contract, "--dry-run",
+    said = c.run("community", "import", "members", c.contract, typo, "--dry-run",
                  code=(0, 1, 2)).stderr
     check("less than a cent" in said, "a producer's price in the wrong unit is pointed out")
 
@@ -308,7 +308,7 @@ def at_the_gateway(c, gateway):
         return json.loads(ask(name, caller, **options)["output"])["cases"][0]
 
     late = c.party(5)
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     manager, member = sign_in(c, gateway, c.manager), sign_in(c, gateway, late)
     check(b"Huber 5" in job("community-books", manager, period="2023")[
         "books-2023-open-amounts.csv"], "the manager downloads the books")

@@ -212,13 +212,13 @@ class Year:
                                          if today >= ANNOUNCED else today)
                 if since <= today:
                     f.write(f"{point};{f'0.{price}' if point[0] == 'p' else ''};{since}\n")
-        done = self.bench.json("community", "import", "members", path, "--contract", CONTRACT)
+        done = self.bench.json("community", "import", "members", CONTRACT, path)
         same(done["admitted"], sum(since == today for since in self.meters.since.values())
              + (today == ANNOUNCED), "changes in the list of members")
 
     def load(self, day: Day, readings: Readings, *options: str) -> dict[str, Any]:
         report: dict[str, Any] = self.bench.lines(
-            "community", "import", "readings", self.meters.write(readings), "--contract", CONTRACT,
+            "community", "import", "readings", CONTRACT, self.meters.write(readings),
             "--points", self.meters.points, "--as", GRID, *options,
             profile=self.bench.role(GRID))[-1]
         self.books.share(day, readings)

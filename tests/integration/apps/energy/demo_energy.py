@@ -34,7 +34,8 @@ bank.write("statement.xml")' DD*.xml "$@"; }
 
 
 def energy(bench, *options):
-    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/stories/energy.py", "--no-build",
+    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/run_story.py", "energy",
+                           "--no-build",
                            "--build", bench.build, "--keep", "--dir", bench.lab.folder,
                            "--lab-option=--no-pages", *options], text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

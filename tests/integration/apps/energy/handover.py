@@ -54,7 +54,7 @@ class Community:
         path = write(self.bench, "readings.csv",
                      f"start,{self.roof},{self.home}\n{first}T10:00:00Z,{kwh}000,{kwh}000\n"
                      f"{first}T10:15:00Z,0,0\n")
-        return self.run(party, "community", "import", "readings", path, "--contract", self.name,
+        return self.run(party, "community", "import", "readings", self.name, path,
                         "--as", party, "--unit=Wh", "--plausible", code=code)
 
     def bill(self, party: str, first: datetime.date, kwh: int) -> None:
@@ -316,12 +316,12 @@ def forget_after_handover(c: OldCommunity) -> None:
     equal(kept(), ["under a legal hold"], "after it, only the held member's stay")
     path = write(c.bench, "old.csv", "start,roof,free.flat,held.flat\n" + "".join(
         f"{c.first}T10:{minute}:00Z,200,200,200\n" for minute in ("00", "15")))
-    said = c.run(OLD, "community", "import", "readings", path, "--contract", c.name, "--as", OLD,
+    said = c.run(OLD, "community", "import", "readings", c.name, path, "--as", OLD,
                  "--unit=kWh", "--plausible", "--dry-run", code=1).stdout
     check(f"retains its readings only from {month(-29)}" in said,
           "an old file's import names the floor")
     path = write(c.bench, "old.csv", "owner,meter\nenedis,new.flat\n")
-    said = c.run(NEW, "community", "import", "members", path, "--contract", c.name, code=1).stderr
+    said = c.run(NEW, "community", "import", "members", c.name, path, code=1).stderr
     check("If `retention run` has deleted this former member" in said,
           "a name in use may be that of a deleted member")
 

@@ -55,7 +55,7 @@ def submit(bench, contract, action, party, **args):
 
 def load(bench, contract, path, *options, code=0):
     """One import; its report, and what it said to people."""
-    done = bench.run("community", "import", "readings", path, "--contract", contract,
+    done = bench.run("community", "import", "readings", contract, path,
                      "--as", "enedis", "--json", *options, code=code, timeout=300,
                      profile=bench.role("enedis"))
     return json.loads(done.stdout.splitlines()[-1]) if done.stdout else None, done.stderr
@@ -66,7 +66,7 @@ def admit(bench, name):
     with open(path, "w", encoding="utf-8") as f:
         f.write("meter,price\n" + "".join(f"{c},\n" for c in MEMBERS) +
                 "".join(f"{p},0.12 EUR/kWh\n" for p in PRODUCERS))
-    bench.run("community", "import", "members", path, "--contract", name, "--same-person", "*")
+    bench.run("community", "import", "members", name, path, "--same-person", "*")
 
 
 def solar(bench, name, month):
@@ -123,8 +123,8 @@ def part_sight(bench, files):
         folder = os.path.join(bench.folder, party)
         bench.run("party", "write-profile", party, "--dir", folder)
         shutil.copy(bench.lab.path("parties", party + ".key"), folder)
-        said = bench.run("community", "import", "readings", os.path.join(bench.folder, "two.csv"),
-                         "--check", "--contract", "solar.roquefort", code=(0, 1, 2),
+        said = bench.run("community", "import", "readings", "solar.roquefort",
+                         os.path.join(bench.folder, "two.csv"), "--dry-run", code=(0, 1, 2),
                          profile=os.path.join(folder, "profile.json")).stderr
         equal(sorted(re.findall(r"sees only some rows of '(\w+)'", said)), tables,
               f"{party} is warned of {tables}")
@@ -144,8 +144,8 @@ def corrections(bench, files):
     unchanged(bench, "test.once", right_path)
     submit(bench, "test.revised", "close", "pmo.roquefort", period=files.month)
     slots = {ts for (ts, _), v in wrong.items() if v != right[ts, _]}
-    shown = bench.run("community", "import", "readings", right_path, "--contract", "test.revised",
-                      "--check", profile=bench.role("enedis"))
+    shown = bench.run("community", "import", "readings", "test.revised", right_path,
+                      "--dry-run", profile=bench.role("enedis"))
     check("10 readings differ from what is settled" in shown.stdout, "the differences are shown")
     report, _ = load(bench, "test.revised", right_path)
     check(report["differ"] == 10 and report["corrected"] == report["accepted"] == len(slots),
@@ -178,10 +178,10 @@ def members(bench, files):
     _, said = load(bench, "test.members", path, code=2)
     check("--without c03" in said and height(bench) == before,
           "a missing member is named, nothing sent")
-    done = bench.run("community", "import", "readings", path, "--contract", "test.members",
-                     "--check", code=2, profile=bench.role("enedis"))
+    done = bench.run("community", "import", "readings", "test.members", path,
+                     "--dry-run", code=2, profile=bench.role("enedis"))
     check("--without c03" in done.stderr and "c04" in done.stdout,
-          "--check says the same, with the table")
+          "--dry-run says the same, with the table")
     report, _ = load(bench, "test.members", path, "--without", "c03")
     check(report["accepted"] == 96, "--without sends it")
     _, said = load(bench, "test.members", path, "--without", "c33", code=2)
@@ -234,13 +234,14 @@ def lists(bench, files):
     def read(text, *options, code=0):
         with open(path, "w", encoding="utf-8") as f:
             f.write(text)
-        done = bench.run("community", "import", "members", path, "--contract", "test.lists",
+        done = bench.run("community", "import", "members", "test.lists", path,
                          "--json", *options, "--same-person", "*", code=code)
         return json.loads(done.stdout) if done.stdout else done.stderr
 
     text = "meter;price\nC01;\nc02;\np01;0,12 \u20ac/kWh\n"
     before = height(bench)
-    check(read(text, "--check")["there"] == 0 and height(bench) == before, "--check sends nothing")
+    check(read(text, "--dry-run")["there"] == 0 and height(bench) == before,
+          "--dry-run sends nothing")
     equal(read(text)["admitted"], 3, "members and a producer are admitted")
     before = height(bench)
     again = read(text)
@@ -262,7 +263,7 @@ def lists(bench, files):
     with open(listed, "w", encoding="utf-8") as f:
         f.write(f"id,point,side,since\nAT1,c01,used,{tomorrow}\nAT2,p01,made,{tomorrow}\n")
     for count in (2, 0):
-        done = bench.json("community", "import", "members", listed, "--contract", "test.join",
+        done = bench.json("community", "import", "members", "test.join", listed,
                           "--same-person=*")
         check(done["admitted"] == count and done["there"] == 2 - count,
               f"another contract's event: {count} join")
@@ -272,7 +273,7 @@ def questions(bench, files):
     """On a terminal it asks; a script gets the refusal."""
     solar(bench, "test.asks", files.month)
     path = files.write("asks.csv", files.readings([0], [*MEMBERS[1:], *PRODUCERS]))
-    command = [bench.cli, "community", "import", "readings", path, "--contract", "test.asks",
+    command = [bench.cli, "community", "import", "readings", "test.asks", path,
                "--as", "enedis", "--profile", bench.role("enedis")]
     for answer, code in (("n", 2), ("y", 0)):
         ours, theirs = pty.openpty()
@@ -333,8 +334,8 @@ def unsigned(bench, contract, path, code=0):
     """The requests that an import would send."""
     kept = os.path.join(bench.folder, "unsigned.jsonl")
     before = height(bench)
-    load(bench, contract, path, "--unsigned", kept, code=code)
-    equal(height(bench), before, "--unsigned records nothing")
+    load(bench, contract, path, "--out", kept, code=code)
+    equal(height(bench), before, "--out records nothing")
     with open(kept, encoding="utf-8") as f:
         return [json.loads(line) for line in f]
 

@@ -110,10 +110,10 @@ def reissue(c: Office, sent: Files) -> None:
           and f"Wir ziehen {order['cents'] / 100:.2f} €".replace(".", ",") in text,
           "it announces the ordered debit, and requests nothing again")
     check(c.write(NOVEMBER, "--reissue") == c.write(NOVEMBER) == again, "it is made once")
-    check({path.read_bytes() for path in c.issued.glob("*.pdf")}
+    check({path.read_bytes() for path in c.issued.rglob("*.pdf")}
           == {only_pdf(sent), only_pdf(again)}, "the original stays")
     for suffix in "pdf", "json":
-        [path] = c.issued.glob(f"*+2*.{suffix}")
+        [path] = c.issued.rglob(f"*+2*.{suffix}")
         intact = path.read_bytes()
         path.write_bytes(intact.replace(b"1", b"2", 1))
         check(not c.write(NOVEMBER, code=1) and "damaged" in c.messages,
@@ -135,14 +135,14 @@ def is_mailed_as_outdated(c: Office, record: dict[str, Any]) -> bool:
 
 
 def to_post(c: Office) -> None:
-    [record], marks = c.issued.glob("*+2.json"), c.issued.with_name("sent.json")
+    [record], marks = c.issued.rglob("*+2.json"), c.issued.with_name("sent.json")
     latest, first = record.stem, record.stem.removesuffix("+2")
     equal(unsent(c), [latest], "only an invoice's latest version waits, and no bank file")
     [report] = c.lines("letter", "list-waiting", c.contract, first, "invoice-FA 9/9")
     equal(report["unwritten"], ["invoice-FA 9/9"], "a number that the archive lacks is unwritten")
     pdf = c.home / "post.pdf"
     c.run("letter", "print", c.contract, latest, "--pdf", pdf)
-    equal(text_of(pdf.read_bytes()), text_of(next(c.issued.glob("*+2*.pdf")).read_bytes()),
+    equal(text_of(pdf.read_bytes()), text_of(next(c.issued.rglob("*+2*.pdf")).read_bytes()),
           "the printed pages are the archived ones")
     said = c.run("letter", "print", c.contract, first, "--pdf", pdf, code=1).stderr
     check("newer version" in said, "a version that was replaced is not printed")
@@ -183,7 +183,7 @@ def her_documents(c: Office) -> None:
     out = c.home / "copies"
     first, _ = sorted(listed(c, c.member, "--out", out)["documents"], key=lambda d: d["revision"])
     equal({path.read_bytes() for path in out.iterdir()},
-          {path.read_bytes() for path in c.issued.glob("*.pdf")}, "the issuer saves her documents")
+          {path.read_bytes() for path in c.issued.rglob("*.pdf")}, "the issuer saves her documents")
     equal(listed(c, c.party(1))["documents"], [], "another member has none")
     for party, key in (c.party(1), first["key"]), (c.member, f"../issued/{first['key']}"):
         done = c.run("directory", "list-documents", c.contract, party, "--document", key, code=2)
@@ -193,7 +193,7 @@ def her_documents(c: Office) -> None:
 
 def same_number(c: Office) -> None:
     """Intact records, as another ledger or this one before a recovery would have left them."""
-    [path] = c.issued.glob("*+2.json")
+    [path] = c.issued.rglob("*+2.json")
     intact = path.read_bytes()
     record = json.loads(intact)["record"]
     for change, cause in (({"ledger": "0" * 64}, "another ledger"),
@@ -209,7 +209,7 @@ def same_number(c: Office) -> None:
 
 def sealed(c: Office) -> None:
     c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
-    c.run("directory", "store", c.list, "--contract", c.contract, "--register")
+    c.run("directory", "store", c.contract, c.list, "--register")
     c.write(NOVEMBER, "--unsigned", c.home / "seals.jsonl")
     [event] = json.loads((c.home / "seals.jsonl").read_text("utf-8"))["events"]
     equal((len(event["args"]["documents"]), c.seals()), (2, 0), "--unsigned records nothing")
@@ -218,7 +218,7 @@ def sealed(c: Office) -> None:
     c.run("directory", "verify", c.contract)
     c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
     in_large_archive(c, 2, "a large archive gives her sealed documents")
-    for path in c.issued.glob("invoice-*"):  # the bank file stays, to tell a changed account
+    for path in c.issued.rglob("invoice-*"):  # the bank file stays, to tell a changed account
         path.unlink()
     equal(listed(c, c.member)["unreadable"], 2, "her list counts what is sealed but lost")
     check(not c.write(NOVEMBER, code=1) and f"--reissue --member {c.member}" in c.messages,
@@ -245,12 +245,9 @@ def replaced_by_operator(c: Office, gateway: Gateway) -> None:
           "a job with an unregistered list reprints, and has nothing to sign")
 
 
-def split(c: Office) -> None:
-    """All later stories run on the split archive."""
-    flat = sorted(path.name for path in c.issued.iterdir())
-    equal(c.lines("directory", "split-archive", c.contract), [{"moved": len(flat)}],
-          "a split counts every file")
-    equal(sorted(path.name for path in c.issued.glob("??/*")), flat, "they are in the subfolders")
+def subfolders(c: Office) -> None:
+    files = sorted(path for path in c.issued.rglob("*") if path.is_file())
+    check(files and files == sorted(c.issued.glob("??/*")), "every document is in a subfolder")
 
 
 def mailed(c: Office, gateway: Gateway) -> None:
@@ -283,11 +280,11 @@ def downloads(c: Office, gateway: Gateway) -> None:
           "a job prints the gateway's address and logo")
     [invoice] = unsent(c)
     job("statement", member, "", list_of=c.manager)
-    equal(len([*c.issued.glob("statement-*.json")]), 1, "her statement is archived")
+    equal(len([*c.issued.rglob("statement-*.json")]), 1, "her statement is archived")
     equal(unsent(c), [invoice], "the invoice that she downloads waits, but not her statement")
-    split(c)
+    subfolders(c)
     c.edit("Huber 4", "Moser")
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     printed = job("invoices", manager, DECEMBER, member=c.member)
     check("Gruber" in text_of(first) and only_pdf(printed) == first
           and b'"seal"' in printed["requests.jsonl"],
@@ -359,11 +356,11 @@ def closed_account(c: Office) -> None:
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
           "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
     c.edit("Huber 4", "Lechner")
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
           "a paid invoice is reissued as paid, although a later one is open")
     c.edit(debit.iban, play_bank.iban("FR", 44))
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     [failed] = c.lines("bank", "list-waiting", c.contract)[0]["rejections"]
     equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
     equal([(one["method"], one["reason"]) for one in dues(c)], [("debit", "waiting")],
@@ -396,7 +393,7 @@ def early_debit(c: Office) -> None:
 
 def waiting_account(c: Office) -> None:
     c.edit(ACCOUNT, OTHER_ACCOUNT)
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     c.member = c.party(3)
     check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
           "no invoice is issued while the issuer's changed account waits")
@@ -445,7 +442,7 @@ def separate_folders(first: Office, second: Office) -> None:
     check(second.write(NOVEMBER, "--directory", first.directory) == sent,
           "naming the directory finds the same folder")
     (first.directory / ".backup").touch()
-    second.run("directory", "store", second.list, "--contract", second.contract)
+    second.run("directory", "store", second.contract, second.list)
     check(second.lines("directory", "verify", second.contract)[0]["backup"]["configured"],
           "the directory's backup counts for it")
 

@@ -77,15 +77,15 @@ class Town:
         return self.bench.run(*words, profile=profile or self.profile, code=code)
 
     def admit(self, contract, text, *more, **how):
-        return self.run("community", "import", "members", self.write("list.csv", text),
-                        "--contract", contract, "--json", *more, **how)
+        return self.run("community", "import", "members", contract, self.write("list.csv", text),
+                        "--json", *more, **how)
 
     def readings(self, heading, day=0, signer="enedis", **how):
         rows = [f"{self.month + datetime.timedelta(day)}T10:{q:02}:00Z" + ";2" * heading.count(";")
                 for q in (0, 15, 30, 45)]
-        return self.run("community", "import", "readings",
+        return self.run("community", "import", "readings", HILL,
                         self.write("r.csv", "\n".join([heading, *rows, ""])),
-                        "--contract", HILL, "--as", signer, "--unit", "kWh", "--plausible",
+                        "--as", signer, "--unit", "kWh", "--plausible",
                         "--json", **{"profile": self.grid, **how})
 
 
@@ -111,19 +111,19 @@ def allocation(town):
             "Gesamte gemeinschaftliche Erzeugung\n"
             f"{days[0]} 23:45;1;0.333;2;0.667;0;1\n"
             f"{days[1]} 00:00;1;{first};2;{second};{surplus};1\n"))
-        done = town.run("community", "import", "readings", path, "--contract", HILL,
+        done = town.run("community", "import", "readings", HILL, path,
                         "--json", *more, **how)
         return json.loads(done.stdout).get("allocation"), done.stderr
 
-    check(run(0.333, "", 0, "--check")[0]["agrees"], "rounding and blanks are no difference")
-    found, said = run(0.5, 0.5, 0, "--check", code=1)
+    check(run(0.333, "", 0, "--dry-run")[0]["agrees"], "rounding and blanks are no difference")
+    found, said = run(0.5, 0.5, 0, "--dry-run", code=1)
     equal([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]],
           [("hill.c02", 1167, 1333, [str(days[1])]), ("ida.berg", 833, 667, [str(days[1])])],
           "members differ although the totals agree")
     check(f"0.833 kWh, the contract 0.667 kWh; they differ on {days[1]}" in said, "both figures")
-    found, _ = run(0.333, 0.667, 0.4, "--check", code=1)
+    found, _ = run(0.333, 0.667, 0.4, "--dry-run", code=1)
     check([m["operator_wh"] for m in found["members"]] == [1600], "a surplus is not allocated")
-    check(run(0.5, 0.5, 0, "--check", "--ignore-allocation")[0] is None, "it can be skipped")
+    check(run(0.5, 0.5, 0, "--dry-run", "--ignore-allocation")[0] is None, "it can be skipped")
     check(not run(0.5, 0.5, 0, "--as", "enedis", profile=town.grid)[0]["agrees"],
           "an import only warns")
 
@@ -170,7 +170,7 @@ def names(town):
           "a table that the office may not read does not change the answer")
     height = town.bench.facts()["height"]
     requests = town.folder / "requests"
-    for more in ([], ["--check"], ["--unsigned", str(requests)]):
+    for more in ([], ["--dry-run"], ["--out", str(requests)]):
         equal(taken(HILL, longer, *more, code=1), ["c01", "otto", "p01"], f"it stops {more[:1]}")
     said = town.admit(HILL, longer, "--same-person", "otto", code=1).stderr
     check("list.csv:5: the name c01" in said and "otto" not in said, "each name is confirmed alone")
@@ -193,7 +193,7 @@ def names(town):
     check(taken(HILL, "meter\nnoor\n", code=1) == ["noor"], "unless another contract uses it")
     club = ["hill.club", "who;fee\nida.berg;1\n", "--event", "west"]
     equal(taken(*club, code=1), ["ida.berg"], "a common office alone is no link")
-    check("OTHERS_DATA" in town.admit(*club, "--check", profile=household, code=1).stderr,
+    check("OTHERS_DATA" in town.admit(*club, "--dry-run", profile=household, code=1).stderr,
           "a household cannot check names")
 
 
@@ -201,7 +201,8 @@ def legal_dates(town):
     args = ["--arg", "who=club.a", "--arg", "fee=1 EUR"]
     both = ["hill.club", "west", "--as", OFFICE, *args, "--and", "hill.club.east", *args]
     later = datetime.date.today() + datetime.timedelta(9)
-    for words in (["submit"], ["simulate"], ["simulate", "--time", f"{later}T03:00:00Z"]):
+    for words in (["submit"], ["submit", "--dry-run"],
+                  ["submit", "--dry-run", "--time", f"{later}T03:00:00Z"]):
         equal(town.run(*words, *both, code=(0, 1)).returncode, 0, f"{words} dates each event")
     for event in ("west", "east"):
         done = town.admit("hill.club", f"who;fee\nclub.{event};1\n", "--event", event)
@@ -210,11 +211,12 @@ def legal_dates(town):
 
 def thousands(town):
     def said(command, *args):
-        return town.run(command, "hill.club", "east", "--as", OFFICE, "--arg", "who=club.b",
-                        *[f"--arg={a}" for a in args]).stderr
+        return town.run(*command.split(), "hill.club", "east", "--as", OFFICE, "--arg",
+                        "who=club.b", *[f"--arg={a}" for a in args]).stderr
 
     check("read as 2.50 EUR" in said("submit", "fee=2.500 EUR"), "three decimals get a warning")
-    check("read as 3.00 EUR" in said("simulate", "fee=1 EUR", 'parts=[{"fee":"3.000 EUR"}]'),
+    check("read as 3.00 EUR" in said("submit --dry-run", "fee=1 EUR",
+                                     'parts=[{"fee":"3.000 EUR"}]'),
           "also within a list")
     equal(said("submit", "fee=2.50 EUR", "energy=2.500 kWh"), "", "not for a finer measure")
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')

@@ -38,7 +38,7 @@ class Office(Seller):
 
     def send(self, text: str, *more: str, code: int = 0) -> Any:
         self.list.write_text(text, "utf-8")
-        done = self.run("community", "import", "members", self.list, "--contract", self.contract,
+        done = self.run("community", "import", "members", self.contract, self.list,
                         "--json", *more, code=code)
         return done.stderr if code else json.loads(done.stdout)["changes"]
 
@@ -59,7 +59,7 @@ class Office(Seller):
         path.write_text("time,meter,consumption,production,allocation\n" + "".join(
             line(day, minute, meter)
             for day in DAYS for minute in (15, 30) for meter in {row[1] for row in rows}))
-        return self.run("community", "import", "readings", path, "--contract", self.contract,
+        return self.run("community", "import", "readings", self.contract, path,
                         *COLUMNS, "--unit=Wh", "--points", self.list, "--as", self.manager,
                         "--stamped=start", "--plausible")
 
@@ -106,13 +106,14 @@ def meters(c: Office) -> None:
 
 def columns(c: Office) -> None:
     for heading in "Last day", "Austritt", "Date de sortie", "Einddatum":
-        [change] = c.send(f"Member number;Meter;{heading}\n2;AT0002;14.01.2023\n", "--check")
+        [change] = c.send(f"Member number;Meter;{heading}\n2;AT0002;14.01.2023\n", "--dry-run")
         equal((change["old"], change["new"], change["since"]),
               ([{}], [{"last": date(14)}], date(15)), heading)
     check("soon" in c.send("Member number;Meter;Last day\n2;AT0002;soon\n", code=2), "no date")
     check("before the first" in c.state([(2, 2, 17, 12)], code=2), "reversed days")
     check("same days" in c.state([(2, 2, 0, 14), (3, 2, 14, 0)], code=2), "two tenants on a day")
-    equal(c.state([(4, 4, 20, 0)], "--remove-missing", "--check"), [], "a newcomer removes nobody")
+    equal(c.state([(4, 4, 20, 0)], "--remove-missing", "--dry-run"), [],
+          "a newcomer removes nobody")
     c.state([(2, 2, 0, 14)])
     equal(c.state(PLAIN), [], "an empty cell does not reverse a departure")
     equal(len(c.state(PLAIN, "--remove-missing")), 1, "unless that is asked for")
@@ -143,13 +144,13 @@ def consumer_prices(c: Office) -> None:
 
     own, usual = "0.07000 EUR/kWh", invoiced()
     for heading in "Bezugspreis", "Prix consommateur (EUR/kWh)", "Afnameprijs":
-        [change] = c.send(f"Member number;Meter;{heading}\n1;AT0001;0,07\n", "--check")
+        [change] = c.send(f"Member number;Meter;{heading}\n1;AT0001;0,07\n", "--dry-run")
         check(change["new"] == own and change["since"] > "2024", f"{heading}: the coming month")
     equal(send("1;AT0001;7;2020-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
     equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
     c.list.write_text("Member number;Meter;Last day\n1;AT0007;\n")
     check(f"had these prices: 2023-01-01: {own}" in c.run(
-        "community", "import", "members", c.list, "--contract", c.contract, "--check",
+        "community", "import", "members", c.contract, c.list, "--dry-run",
         "--remove-missing").stderr, "a corrected meter number does not lose it silently")
     equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
           "once, and a list without the column keeps it")
@@ -160,10 +161,10 @@ def consumer_prices(c: Office) -> None:
     send("1;AT0001;;\n")
     check("statutes" in send("5;AT0005;700;\n", code=2), "a newcomer's price is checked first")
     check("first of a month" in send("1;AT0001;7;2023-01-14\n", code=2), "and so is the day")
-    equal(send("5;AT0005;7;\n", "--check"), [(None, own, "2023-01-01")], "hers applies at once")
+    equal(send("5;AT0005;7;\n", "--dry-run"), [(None, own, "2023-01-01")], "hers applies at once")
     c.list.write_text("Member number;Meter;Price\n1;AT0001;0.07\n")
-    check("'Consumer price'" in c.run("community", "import", "members", c.list,
-                                      "--contract", c.contract, "--check").stderr,
+    check("'Consumer price'" in c.run("community", "import", "members", c.contract, c.list,
+                                      "--dry-run").stderr,
           "a price in a consumer's row")
 
 
@@ -195,9 +196,9 @@ def opening_balances(c: Office) -> None:
     send("0", "", "")
     equal(recorded(), [], "0 cancels it")
     c.list.write_text("Member number;Meter;Saldo\n1;AT0001;5\n")
-    words = "community", "import", "members", c.list, "--contract", c.contract
+    words = "community", "import", "members", c.contract, c.list
     check("sign is unclear" in c.run(*words).stderr and not recorded(), "Saldo is not guessed")
-    equal(c.send(c.list.read_text(), "--column=opening_balance=Saldo", "--check",
+    equal(c.send(c.list.read_text(), "--column=opening_balance=Saldo", "--dry-run",
                  "--arg=opening_day=2023-01-01")[0]["new"], "5.00 EUR", "but can be chosen")
     check("eegfaktura" in c.send(
         "Zählpunkt;Energierichtung;Name 1;Name 2;MitgliedsNr;Zählpunktstatus\n"
@@ -276,7 +277,7 @@ def keys(c: Office) -> None:
 
     def said(text: str, *more: str) -> str:
         c.list.write_text(text, "utf-8")
-        return str(c.run("community", "import", "members", c.list, "--contract", c.contract,
+        return str(c.run("community", "import", "members", c.contract, c.list,
                          *more).stderr)
 
     c.state(rows)
@@ -537,8 +538,7 @@ def released_contract(bench: Any) -> None:
               "--key", f"{c.home}/{c.manager}.key.pub")
     bench.run("contract", "deploy", str(path))
     c.list.write_text("Member number;Meter;Consumer price\n1;AT0001;0.07\n")
-    check("version 2" in c.run("community", "import", "members", c.list,
-                               "--contract", c.contract).stderr,
+    check("version 2" in c.run("community", "import", "members", c.contract, c.list).stderr,
           "version 1 admits her, and names the upgrade")
     check("version 3" in c.send("Member number;Meter;Price;VAT rate\n"
                                 "9;AT0008;0.1;13\n9;AT0009;0.1;0\n", code=2),

@@ -108,8 +108,8 @@ def separation(bench, first, second):
                                 profile=f"{folder}/profile.json") for c in (own, other)]
             equal([any("key" in row for row in rows) for rows in seen], [True, False],
                   f"{Path(folder).name} reads {table} in {own.name} only")
-    again = json.loads(first.run("community", "import", "members", first.list,
-                                 "--contract", first.contract, "--json").stdout)
+    again = json.loads(first.run("community", "import", "members", first.contract, first.list,
+                                 "--json").stdout)
     check(again["there"] == 4 and {"party": member, "name": "Huber 2"} in again["people"],
           "importing the list again changes nothing")
 

@@ -57,7 +57,7 @@ class Lyon(Community):
                 f"{play_bank.iban('FR', n)};{mandate};{mandate and '15.09.2022'};{creditor};"
                 f"{meter};{price}\n"
                 for who, name, vat, note, n, mandate, creditor, meter, price in rows), "utf-8")
-        self.run("community", "import", "members", self.list, "--contract", self.contract)
+        self.run("community", "import", "members", self.contract, self.list)
         self.meters = {row["row"]["owner"]: row["key"][1]
                        for row in self.lines("row", "list", self.contract, "point")}
         self.submit("allocate", day="2022-12-01", side="made", meters=json.dumps([{
@@ -279,7 +279,7 @@ def second_debit(c):
 
 
 def backdated_departure(c):
-    c.run("directory", "store", c.list, "--contract", c.contract, "--readmit")
+    c.run("directory", "store", c.contract, c.list, "--readmit")
     c.read("2022-11-15", {P: 1000, Q: 500000, SCHOOL: 0})
     c.submit("leave", who=SCHOOL, last_day="2022-10-31")
     said = c.run("invoice", "write", c.contract, "2022-11", "--people", c.list, "--member", SCHOOL,
@@ -289,15 +289,14 @@ def backdated_departure(c):
 
 def erased_buyer(c):
     """She has left, and a price of her last month is corrected after she was erased."""
-    listed = ("--contract", c.contract)
     c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
-    c.run("directory", "store", c.list, *listed, "--register")
+    c.run("directory", "store", c.contract, c.list, "--register")
     c.run("letter", "write", "statement", c.contract, "--to", SCHOOL, "--lang=en",
           "--html", c.home / "hers.html")
     check("seller: Paule" in (c.home / "hers.html").read_text("utf-8"),
           "a statement from the stored list names her sellers")
     c.submit("leave", who=SCHOOL, last_day="2022-12-02")
-    said = c.run("directory", "forget", SCHOOL, *listed, "--force").stderr
+    said = c.run("directory", "forget", SCHOOL, "--contract", c.contract, "--force").stderr
     check("not billed yet" in said and "can be corrected until 2122-12-31" in said,
           "erasing her warns of her final invoice and of corrections: " + said)
     c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
@@ -311,11 +310,11 @@ def erased_buyer(c):
     check("--readmit" in said and "names are missing" in said, "closing names the remedy: " + said)
     equal(c.lines("row", "list", c.contract, "document"), before, "and numbers nothing")
     rows = c.list.read_text("utf-8").splitlines(keepends=True)
-    c.run("directory", "store", c.list, *listed, "--readmit")
+    c.run("directory", "store", c.contract, c.list, "--readmit")
     equal(c.close("2022-11", "--dry-run")["erased"], [], "listed again, she has a name")
     shorter = c.home / "shorter.csv"
     shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
-    check("1 removed" in c.run("directory", "store", shorter, *listed).stdout, "her row goes")
+    check("1 removed" in c.run("directory", "store", c.contract, shorter).stdout, "her row goes")
     said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict").stderr
     check("without a name" in said and "before you run `concordat invoice write`" in said,
           "a missing row gets the warning, with a remedy that is still possible: " + said)

@@ -127,7 +127,7 @@ def long_periods(c):
 
 def reissue(c, invoice):
     c.write_list("Gasse")
-    c.run("directory", "store", c.list, "--contract", c.contract)
+    c.run("directory", "store", c.contract, c.list)
     c.write(YEAR, "--member", B)
     check("Paule, Weg 1" in c.text(invoice), "a reprint has the producer's old address")
     c.write(YEAR, "--member", B, "--reissue")

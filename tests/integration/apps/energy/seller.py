@@ -116,7 +116,7 @@ def payments(c):
     c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
     check(not c.export("pay")["batches"], "an overpayment is not refunded")
     (c.home / "fees.csv").write_text("Mitgliedsnummer;Text;Betrag;Steuersatz\n5;Beitrag;30,00;0\n")
-    c.run("request", "import", c.home / "fees.csv", "--contract", c.contract, "--event=charge",
+    c.run("request", "import", c.contract, c.home / "fees.csv", "--event=charge",
           "--arg=period=2023-01-01")
     c.close("2023-01")
     equal(c.bills("2023-01")[c.party(5)]["bought"][0]["payable_cents"], 500,

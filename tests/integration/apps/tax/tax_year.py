@@ -61,7 +61,7 @@ class City:
     def date_records(self, pattern):
         """The file system keeps the real time, by which they are too old to wait."""
         noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
-        for record in self.work.glob(f"directory/*/issued/{pattern}.json"):
+        for record in self.work.glob(f"directory/*/issued/??/{pattern}.json"):
             os.utime(record, (noon, noon))
 
     def pages(self, name):
@@ -70,7 +70,8 @@ class City:
 
     def letters(self, kind, selection, party=OFFICE):
         (self.work / "some.pdf").unlink(missing_ok=True)
-        self.run(f"letters {kind} {TAX} {selection} --people people.csv --lang fr --pdf some.pdf",
+        self.run(f"letter write {kind} {TAX} {selection} --people people.csv --lang fr"
+                 " --pdf some.pdf",
                  party=party)
         return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
 
@@ -148,7 +149,7 @@ def reprints(city):
     (city.work / "left.csv").write_text(re.sub(".*Léa Martin.*\n", "", people), "utf-8")
     (city.work / "renamed.csv").write_text(people.replace("Léa Martin", "Léa Roux"), "utf-8")
     for changed in "left.csv", "renamed.csv":
-        city.run(f"directory store {changed} --contract {TAX}")
+        city.run(f"directory store {TAX} {changed}")
         check(notice(city, "") == sent, f"a later reprint is the same: {changed}")
     notice(city, "--reissue")
     city.guide("directory store")
@@ -269,7 +270,7 @@ def debit_ends(city):
         return re.findall(r"DD\d{6}-\d+-\w+", report)[-1]
 
     def versions():
-        return len(list(city.work.glob("directory/*/issued/notice-TF-9*.json")))
+        return len(list(city.work.glob("directory/*/issued/??/notice-TF-9*.json")))
 
     city.story.submit(OFFICE, TAX, "assess", id="TF-9", payer=OMAR, kind="land", base="2200 EUR",
                       base_day=f"{YEAR}-01-01", object="AB 9")
@@ -332,7 +333,7 @@ def strangers_payment(city):
     city.run(f"bank import {TAX} --assign S2=TF-1001", code=1)
     city.run(write)
     says(" ".join(city.pages("moved.pdf")), "par erreur", "réglée au plus tard le 4 octobre")
-    equal(len(list(city.work.glob("directory/*/issued/notice-TF-8*.json"))), 2,
+    equal(len(list(city.work.glob("directory/*/issued/??/notice-TF-8*.json"))), 2,
           "that is a new version, although the amount is the same again")
 
 
@@ -440,9 +441,9 @@ def large_print(city):
     (city.work / "locked").mkdir(0o500)
     obeys_modes = "setpriv --bounding-set=-dac_override" if os.geteuid() == 0 else ""
     says(city.run(f"{command} --out locked", 2, prefix=obeys_modes), "cannot write locked")
-    check(not list(city.work.glob("directory/*/issued/notice-R-*")), "and nothing was issued")
+    check(not list(city.work.glob("directory/*/issued/??/notice-R-*")), "and nothing was issued")
     shown = interrupted_print(city, f"{command} --pdf large.pdf")
-    issued = len(list(city.work.glob("directory/*/issued/notice-R-*.json")))
+    issued = len(list(city.work.glob("directory/*/issued/??/notice-R-*.json")))
     says(shown, "interrupted; run the same command again", f"before the failure: {issued};")
     report = json.loads(city.run(f"{command} --pdf large.pdf --json").splitlines()[0])
     equal([report[count] for count in ("letters", "reprinted", "issued", "incomplete")],

@@ -184,7 +184,7 @@ static void test_needs_its_threshold_and_no_running_ledger(void **state)
     assert_non_null(strstr(text.text, "1 institutions; 2 are needed"));
     struct ledger_admission no = world_admit(w, document_of(w, &r, 2, 2));
     assert_int_equal(no.end, LEDGER_ADMIT_REFUSED);
-    assert_non_null(strstr(no.refusal.text, "recover start"));
+    assert_non_null(strstr(no.refusal.text, "recovery start"));
 }
 
 int main(void)

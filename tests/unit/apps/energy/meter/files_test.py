@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs `concordat import readings FILE --print` over all files in files/ and compares."""
+"""Runs `concordat community import readings FILE --print` over all files in files/ and compares."""
 import collections
 import concurrent.futures
 import csv

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Operators' layouts and column mappings, through `concordat import readings --print`."""
+"""Operators' layouts and column mappings, through `concordat community import readings --print`."""
 import json
 import shlex
 import subprocess

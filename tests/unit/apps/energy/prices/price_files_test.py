@@ -235,17 +235,15 @@ class Series(Files):
 class Pairs(Files):
     def test_rows(self):
         rows = self.read("Erzeuger;Käufer;Preis (ct/kWh);Tarif;Aufschlag (EUR/MWh);Ab\n"
-                         "AT001;017;13,5;;;01.04.2027\n8;2;;spot;-5;\n8;3;;;;2027-05\n",
-                         "--contract=a")
+                         "AT001;017;13,5;;;01.04.2027\n8;2;;spot;-5;\n8;3;;;;2027-05\n")
         self.assertEqual([tuple(row.values()) for row in rows], [
-            ("AT001", "a.m17", "2027-04-01", "0.13500 EUR/kWh"),
-            ("8", "a.m2", None, "schedule spot, markup -0.00500 EUR/kWh"),
-            ("8", "a.m3", "2027-05-01", "the meter's price")])
+            ("AT001", "community.m17", "2027-04-01", "0.13500 EUR/kWh"),
+            ("8", "community.m2", None, "schedule spot, markup -0.00500 EUR/kWh"),
+            ("8", "community.m3", "2027-05-01", "the meter's price")])
 
     def test_tiny_price(self):
         for row, warns in ("0,12;;", True), ("12;;", False), ("0;;", False), (";spot;0,12", False):
-            done = run([f"Erzeuger;Käufer;Preis (ct/kWh);Tarif;Aufschlag (ct/kWh)\n8;2;{row}\n"],
-                       "--contract=a")
+            done = run([f"Erzeuger;Käufer;Preis (ct/kWh);Tarif;Aufschlag (ct/kWh)\n8;2;{row}\n"])
             self.assertEqual((done.returncode, "less than a cent" in done.stderr), (0, warns), row)
 
     def test_errors(self):
@@ -261,8 +259,8 @@ class Pairs(Files):
 
     def test_days_are_not_overlooked(self):
         for heading, words in ("Valid until", "no last day"), ("Start date", "name it 'since'"):
-            self.assertIn(words, self.error(f"producer;buyer;price;{heading}\n8;1;0.1;2027-04-01\n",
-                                            "--contract=a"))
+            self.assertIn(words,
+                          self.error(f"producer;buyer;price;{heading}\n8;1;0.1;2027-04-01\n"))
 
     def test_an_unknown_heading_ends_no_price(self):
         self.assertIn("'rate'", self.error("producer;buyer;rate;schedule\n8;1;0.1;\n"))
