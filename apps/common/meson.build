@@ -1,5 +1,6 @@
 office_sources = files(
   'paused.c',
+  'up_to_date.c',
 )
 subdir('archive')
 subdir('bank/export')

@@ -18,7 +18,7 @@ cli_common_dep = declare_dependency(
   link_with: static_library(
     'cli_common',
     files(
-      'command.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
+      'command.c', 'current_level.c', 'dispatch.c', 'help.c', 'submission.c', 'suggestion.c',
       'contract_paths.c', 'generated_file.c', 'source.c', 'source_map.c', 'source_notes.c',
       'source_print.c',
       'optional_variants.c', 'test_folder.c',

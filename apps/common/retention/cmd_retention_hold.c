@@ -9,6 +9,7 @@
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
+#include "apps/common/up_to_date.h"
 #include "base/name.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -215,10 +216,10 @@ static const char *consequence_for(const struct holding *h, bool placed)
 
 static err warn_uncovered(const struct holding *h, struct law *law, bool placed)
 {
-    char repair[RETENTION_REPAIR_SIZE];
+    char repair[UPGRADE_COMMAND_SIZE];
     const char *consequence = consequence_for(h, placed);
     if (h->holds.found) {
-        TRY(retention_repair_command(law, h->holds.name, repair));
+        TRY(upgrade_command(law, h->holds.name, repair));
         complain(EXIT_DONE,
                  "warning: a version of %s does not read %s, %s. To fix that, replace it from its "
                  "first day with %s",

@@ -1,8 +1,10 @@
 #include "apps/common/retention/forget.h"
+#include "apps/common/up_to_date.h"
 
 #include <stdlib.h>
 
 #include "apps/common/retention/retention.h"
+#include "apps/common/up_to_date.h"
 #include "base/progress.h"
 #include "base/require.h"
 #include "base/scoped.h"
@@ -29,7 +31,7 @@ struct pass {
     struct session *session;
     struct rules_forgetter forgetter;
     const struct rules_table_facts *table;
-    char repair[RETENTION_REPAIR_SIZE];
+    char repair[UPGRADE_COMMAND_SIZE];
     struct progress progress;
     json_t *previous; /* the arguments of the last row */
     size_t cases, recent, accepted;
@@ -289,7 +291,7 @@ static err run_pass(struct pass *p)
                                      .view = ROWS_OPTIONAL};
     struct rows rows;
     err e = err_ok();
-    TRY(retention_repair_command(p->request->law, p->request->hold_register, p->repair));
+    TRY(upgrade_command(p->request->law, p->request->hold_register, p->repair));
     rows_open(&rows, p->session, &query);
     while (!failed(e) && rows_next(&rows)) {
         e = take_row(p, &rows.row);

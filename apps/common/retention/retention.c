@@ -69,28 +69,6 @@ bool retention_has_template(const struct law *law)
     return find_template(law, name);
 }
 
-err retention_repair_command(struct law *law, const char *hold_register,
-                             char ret[RETENTION_REPAIR_SIZE])
-{
-    const bool reads = hold_register != NULL;
-    char template_name[TEMPLATE_NAME_MAX + 1];
-    char first_day[CIVIL_DATE_TEXT_MAX];
-    TRY(fetch_dates(law));
-    civil_day_print(next_version_day(law, NO_DAY), first_day);
-    if (!find_template(law, template_name)) {
-        snprintf(ret, RETENTION_REPAIR_SIZE,
-                 "a new version of its source that says `effective %s`%s (`concordat proposal new "
-                 "contract FILE`)",
-                 first_day, reads ? " and `include retention(…) with holds`" : "");
-    } else {
-        snprintf(ret, RETENTION_REPAIR_SIZE,
-                 "`concordat proposal new upgrades %s --contract %s%s%s --repair --effective %s`",
-                 template_name, law->name, reads ? " --uses registry.holds=" : "",
-                 reads ? hold_register : "", first_day);
-    }
-    return err_ok();
-}
-
 err retention_governed_from(struct law *law, int32_t *ret)
 {
     int32_t last_without = NO_DAY;

@@ -17,15 +17,8 @@ bool retention_reads(const struct rules_program *program, const char *contract);
 /* False for a reader that has no retention period, because it uses only rows that are in force. */
 bool retention_reader_needs_old_rows(const char *reader);
 
-enum { RETENTION_REPAIR_SIZE = 512 };
-
 /* Whether `proposal new upgrades` can replace it. */
 bool retention_has_template(const struct law *law);
-
-/* What replaces all versions of the contract: a command in backquotes, or a new version of its
- * author's source. If `hold_register` is not NULL, the result reads that contract. */
-err retention_repair_command(struct law *law, const char *hold_register,
-                             char ret[RETENTION_REPAIR_SIZE]) ERR_MUST_USE;
 
 /* The first day from which every version has a retention floor. CIVIL_DAY_MIN: all have.
  * CIVIL_DAY_MAX: the last one has none. */

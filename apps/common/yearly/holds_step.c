@@ -2,6 +2,7 @@
 #include "apps/common/yearly/yearly.h"
 
 #include "apps/common/retention/hold_events.h"
+#include "apps/common/up_to_date.h"
 #include "input/json_access.h"
 #include "rules/tools/retention.h"
 
@@ -178,8 +179,8 @@ static bool could_be_overlooked(struct yearly *y, const struct yearly_contract *
 
 static err wait_for_upgrade(struct yearly *y, const struct yearly_contract *c)
 {
-    char repair[RETENTION_REPAIR_SIZE];
-    TRY(retention_repair_command(&c->is->law, y->holds->name, repair));
+    char repair[UPGRADE_COMMAND_SIZE];
+    TRY(upgrade_command(&c->is->law, y->holds->name, repair));
     yearly_tell(y, "waits", c, "it does not read %s, which has legal holds. Replace it with %s",
                 y->holds->name, repair);
     return err_ok();

@@ -4,6 +4,7 @@
 #include "apps/common/retention/forget.h"
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/sweep.h"
+#include "apps/common/up_to_date.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/request.h"
 #include "input/json_access.h"
@@ -135,8 +136,8 @@ static err sweep(struct yearly *y, const struct yearly_contract *c, const char *
 static err tell_of_sweep(struct yearly *y, const struct yearly_contract *c)
 {
     const json_t *tables = json_object_get(c->report, "tables");
-    char repair[RETENTION_REPAIR_SIZE];
-    TRY(retention_repair_command(&c->is->law, NULL, repair));
+    char repair[UPGRADE_COMMAND_SIZE];
+    TRY(upgrade_command(&c->is->law, NULL, repair));
     for (size_t i = 0; i < json_array_size(tables); i++) {
         tell_of_table(y, c, json_array_get(tables, i), repair);
         note_counts(y, c, json_array_get(tables, i));
