@@ -26,7 +26,8 @@ static err finish_check(const struct public_run *run, struct buf *ret, struct er
 
 /* clang-format off */
 /* Never --local: a node that is cut off may have missed a revocation. */
-static const struct job DRY_RUN = {"simulate", JOB_ANYBODY, "submit --dry-run --json --deadline 10", {
+static const struct job DRY_RUN = {"simulate", JOB_ANYBODY,
+                                   "submit --dry-run --json --deadline 10", {
     {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     {"event", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     {"as", JOB_PARTY, JOB_NEEDED},

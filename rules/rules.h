@@ -1,4 +1,4 @@
-/* Rules 1, the contract language (docs/reference/language): one text with numbered clauses becomes a program;
+/* Rules 1, the contract language (see the docs): one text with numbered clauses becomes a program;
  * a program, an event and a snapshot become an outcome, effects and a trace, the same bytes on
  * every node. Nothing here reads a clock, a random source, the locale or a float, and nothing is
  * global.

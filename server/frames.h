@@ -1,4 +1,4 @@
-/* The frames between nodes that are not Raft's (docs/reference/formats/frames.md), read from hostile bytes: pure,
+/* The frames between nodes that are not Raft's (frames.md), read from hostile bytes: pure,
  * bounded, nothing is copied; texts are views into the frame. Each answers false for a frame that
  * is not whole, too long or not valid, and then writes nothing. */
 #ifndef SERVER_FRAMES_H

@@ -1,6 +1,6 @@
 /* What receipts, statements and consistency proofs prove, checked from texts alone: no network, no
  * node, no state. Everything here may come from somebody who wants to deceive; the policy is what
- * the reader believes, and where it came from is the reader's affair (docs/explanation/receipts.md).
+ * the reader believes, and where it came from is the reader's affair (receipts.md).
  *
  *   policy   who the institutions are, and how many of them are enough (crypto/policy.h)
  *   head     size and root of the ledger's Merkle tree, cosigned by a quorum: the one thing signed

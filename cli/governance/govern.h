@@ -1,4 +1,4 @@
-/* Requests of institutions: events of the reserved contract `ledger` (docs/reference/formats/governance.md). */
+/* Requests of institutions: events of the reserved contract `ledger` (governance.md). */
 #ifndef CLI_GOVERN_H
 #define CLI_GOVERN_H
 

@@ -1,5 +1,5 @@
 /* Handing leadership over: the target has to be level, which it never is while blocks are proposed
- * (trap T20 of docs/internals/raft-pitfalls.md). So the leader holds its blocks back, asks until the target is
+ * (trap T20 of raft-pitfalls.md). So the leader holds its blocks back, asks until the target is
  * level, and goes on if nothing came of it. Requests that wait in the queue meanwhile are refused
  * as never proposed when the leader has changed, and their clients send them again. */
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Linearizable reads: a query waits until it is certain that this node's state holds everything
- * that was committed before the query came (docs/internals/architecture.md, "Reads"). The leader confirms its
+ * that was committed before the query came (architecture.md, "Reads"). The leader confirms its
  * term with a majority; another node asks the leader for its height and waits to reach it. */
 #ifndef SERVER_READS_H
 #define SERVER_READS_H

@@ -1,4 +1,4 @@
-/* Random events through contracts, and what must hold of each (docs/internals/testing.md). Half of them are
+/* Random events through contracts, and what must hold of each (testing.md). Half of them are
  * of random values; the other half, where tests/vectors/contracts_events tells a life of the
  * contract, are its events in their order with a digit changed here and there: those come deeper.
  *   - it costs no more than its static bound: steps, effects, bytes of effects and trace;
