@@ -21,7 +21,7 @@ def cpu_ns(pid: int) -> int:
 
 def measure(bench: Any, cases: int) -> Iterator[dict[str, object]]:
     import district  # type: ignore[import]  # only this suite needs grpcio
-    town = district.District(bench, "--strict-reads")
+    town = district.District(bench, strict=True)
     town.open_care()
     town.cases("mother", "kid.visser")
     pid = bench.lab.pid("ville")

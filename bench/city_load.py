@@ -44,7 +44,7 @@ class City:
     def __init__(self, bench: Any, clock: Any, args: argparse.Namespace) -> None:
         self.bench, self.clock, self.args = bench, clock, args
         self.size = model.Size.at(args.scale)
-        self.town = district.District(bench, "--strict-reads", nodes=args.nodes,
+        self.town = district.District(bench, strict=True, nodes=args.nodes,
                                       election_ms=args.election_ms)
         self.town.cosigned = False  # else each request waits for the next signed tree head
         self.town.keys = Keys(self.town.keys)

@@ -32,7 +32,7 @@ class Communities:
         import district  # type: ignore[import]  # only this suite needs grpcio
         self.bench, self.args, self.ask = bench, args, district.patiently
         self.names = [f"c{n}" for n in range(args.communities)]
-        self.town = district.District(bench, "--strict-reads", election_ms=args.election_ms)
+        self.town = district.District(bench, strict=True, election_ms=args.election_ms)
         self.town.cosigned = False  # else each request waits for the next signed tree head
         self.town.register("ville", "resident")
         self.contract_bytes = 0

@@ -68,7 +68,8 @@ def check_invoices(home: Path, allocated: dict[int, int]) -> None:
 
 def month(bench: Any, members: int) -> dict[str, Any]:
     home = Path(bench.folder, "manager")
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.strict_reads = True
+    bench.up(3, election_ms=3000)
     bench.run("community", "new", "bench", f"--dir={home}", "--country=AT", "--shares=operator",
               "--effective=2026-07-01", "--price=0.12", "--fee=0", "--json")
     bench.run("party", "add", MANAGER, f"--key={home}/{MANAGER}.key.pub", "--as=ville.officer")

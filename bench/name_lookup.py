@@ -22,7 +22,8 @@ def spent_ns(bench: Any) -> int:
 
 def measure(bench: Any) -> Iterator[dict[str, object]]:
     from directory_office import Office  # type: ignore[import]
-    bench.up(3, 3000, options=["--directory", "--strict-reads"])
+    bench.strict_reads = True
+    bench.up(3, 3000, options=["--directory"])
     office = Office(bench)
     office.enrol("roof")
     costs = []

@@ -90,7 +90,8 @@ def suite_edit(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, objec
     bench = harness.Bench(args.build, os.path.join(outer.folder, "edit"))
     bench.level = max(args.level, 3)
     try:
-        bench.up(3, 3000, options=["--directory", "--strict-reads", "--gateways", "--no-pages"])
+        bench.strict_reads = True
+        bench.up(3, 3000, options=["--directory", "--gateways", "--no-pages"])
         office = Office(bench)
         with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                      managers=[office.owner], directory=str(office.directory)) as gateway:

@@ -10,11 +10,10 @@ static void list_protections(const struct settings *s, json_t *findings)
         bool on;
         const char *effect, *remedy;
     } protections[] = {
-        {s->signed_changes, "a session alone can change keys and people lists",
-         "set `signed_changes: true`"},
-        {s->sign_out_s > 0, "nobody is signed out for inactivity", "set `sign_out_s: 1800`"},
-        {s->require_passkey, "passkeys are optional", "for care data, set `require_passkey: true`"},
-        {s->security_log_per_s > 0, "there is no security log", "set `security_log_per_s: 20`"},
+        {s->sign_out_s > 0, "nobody is signed out for inactivity", "remove `sign_out_s: 0`"},
+        {s->require_passkey, "passkeys are optional",
+         "for care data, remove `require_passkey: false`"},
+        {s->security_log_per_s > 0, "there is no security log", "remove `security_log_per_s: 0`"},
         {s->metrics != NULL, "there are no metrics", "set `metrics: 127.0.0.1:9465`"},
     };
     for (size_t i = 0; i < sizeof protections / sizeof *protections; i++) {
@@ -31,7 +30,7 @@ static void check_invitations(const struct settings *s, json_t *findings)
         diagnosis_add(d, DIAGNOSIS_PROBLEM, "set `directory`",
                       "managers invite only people of their lists, and this gateway stores none");
     }
-    if (s->invitations_only && s->invitations.count == 0 && s->registrar != NULL) {
+    if (s->invitations.count == 0 && s->registrar != NULL) {
         diagnosis_add(d, DIAGNOSIS_OFF, "remove `registrar`",
                       "the gateway holds an officer's key that it never uses");
     }
@@ -54,11 +53,10 @@ static json_t *describe(const struct gateway *g)
 {
     const struct settings *s = g->settings;
     const json_t *own = json_array_get(g->network.shown, 0);
-    return json_pack("{ss sb sb sb sb sb ss* ss* sO* sO*}", "listen", s->listen, "tls",
-                     s->certificate != NULL, "trusts_proxy", s->trusted_proxies.count > 0, "pages",
-                     g->site != NULL, "registrar", s->registrar != NULL && !s->invitations_only,
-                     "invitations", s->invitations.count > 0, "metrics", s->metrics, "directory",
-                     s->directory, "url", json_object_get(own, "gateway"), "ledger_id",
+    return json_pack("{ss sb sb ss* ss* sO* sO*}", "listen", s->listen, "tls",
+                     s->certificate != NULL, "trusts_proxy", s->trusted_proxies.count > 0,
+                     "metrics", s->metrics, "directory", s->directory, "url",
+                     json_object_get(own, "gateway"), "ledger_id",
                      json_object_get(g->network.profile, "ledger_id"));
 }
 

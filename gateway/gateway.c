@@ -56,14 +56,11 @@ static void on_sweep(struct loop_timer *timer)
     rate_limit_sweep(&g->callers, loop_now_ns(g->loop));
 }
 
-/* What the web UI must do; NULL for the defaults. */
+/* What the web UI must do. */
 static json_t *sign_in_json(const struct settings *s)
 {
-    if (!s->signed_changes && !s->require_passkey && s->sign_out_s == 0) {
-        return NULL;
-    }
-    return json_pack("{sb sb sI}", "signed_changes", s->signed_changes, "require_passkey",
-                     s->require_passkey, "sign_out_s", (json_int_t)s->sign_out_s);
+    return json_pack("{sb sI}", "require_passkey", s->require_passkey, "sign_out_s",
+                     (json_int_t)s->sign_out_s);
 }
 
 /* What the web UI needs to show several ledgers as one site. */

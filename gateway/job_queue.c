@@ -51,7 +51,6 @@ bool job_queue_offers(const struct job_queue *d, const struct job *job)
     return d != NULL && job != NULL &&
            (!job_needs_directory(job) || d->gateway->settings->directory != NULL) &&
            (!job_uses_registrar(job) || d->rights.registrar != NULL) &&
-           (job->callers != JOB_REGISTRAR || !d->gateway->settings->invitations_only) &&
            (job->callers != JOB_INVITERS || d->gateway->settings->invitations.count > 0);
 }
 
@@ -171,27 +170,11 @@ static void run(struct pool_job *job)
 
 static void note_security(const struct call *c, const struct job *job)
 {
-    if (job->callers == JOB_REGISTRAR) {
-        security_note(c, SECURITY_KEY_CHANGE, bytes_text(""));
-    }
     for (const struct job_input *input = job->inputs; input->name != NULL; input++) {
         if ((input->flags & JOB_RETURNED) != 0) {
             security_note(c, SECURITY_LIST_DOWNLOAD, bytes_text(""));
         }
     }
-}
-
-/* The caller sees only that sign-up fails, and cannot repair the registrar. */
-static void log_failed_key_job(struct gateway *g, const struct job_queue_task *t)
-{
-    json_t *answer = json_loadb((const char *)t->answer.data, t->answer.size, 0, NULL);
-    const json_int_t code = json_integer_value(json_object_get(answer, "exit"));
-    if (code != 0) {
-        g->metrics.key_jobs_failed++;
-        log_warn("registrar: %s exited with %d; if this repeats, run `concordat doctor`",
-                 t->work.order.job->name, (int)code);
-    }
-    json_decref(answer);
 }
 
 static void tell(struct call *c, const struct job_queue_task *t)
@@ -202,9 +185,6 @@ static void tell(struct call *c, const struct job_queue_task *t)
                         "body with the key that opened the session");
     } else if (!failed(t->outcome)) {
         note_security(c, t->work.order.job);
-        if (t->work.order.job->callers == JOB_REGISTRAR) {
-            log_failed_key_job(c->gateway, t);
-        }
         response_job(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
         response_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);
@@ -361,10 +341,8 @@ void job_queue_start(struct call *c, const struct job *job)
     struct rate_limit_session who = {.party = NULL};
     require(c->session == NULL ||
             rate_limit_find_session(&g->callers, bytes_text(c->session), &who));
-    /* No earlier client invites, so these jobs need a signature whatever the setting says. */
     const bool invites = job->callers == JOB_INVITERS && job_takes(job, JOB_KEY);
-    const bool needs_signature =
-        invites || (g->settings->signed_changes && job_needs_signature(job));
+    const bool needs_signature = invites || job_needs_signature(job);
     struct job_signature signature = {.value = {0}};
     const bool is_small = is_small_upload(d, job, who.party);
     if (!has_room(c, who.party, is_small) ||
@@ -387,9 +365,7 @@ void job_queue_start(struct call *c, const struct job *job)
                                            .presentations = g->settings->presentations,
                                            .folder = -1};
     t->work.directory = g->settings->directory;
-    if (job->callers == JOB_REGISTRAR) {
-        t->work.registrar = d->rights.registrar;
-    } else if (c->session != NULL) {
+    if (c->session != NULL) {
         t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party, c->via);
         t->work.session = t->session;
     } else if (job_is_status(job)) {

@@ -115,7 +115,7 @@ static void on_metrics(void *ctx, const struct http_request *request, struct htt
                    (unsigned long long)g->metrics.responses[i]);
     }
     name = family(out, "concordat_gateway_key_jobs_failed_total", "counter",
-                  "Key changes that the registrar could not record.");
+                  "Invitations that the registrar could not record.");
     sample(out, name, (long long)g->metrics.key_jobs_failed);
     name = family(out, "concordat_gateway_streams", "gauge", "Open streams.");
     sample(out, name, (long long)g->stream_count);

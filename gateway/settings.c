@@ -94,29 +94,24 @@ static const struct config_key KEYS[] = {
      "parties that may upload files, besides tokens and the institution's signers of contracts; "
      "if left out, no others"},
     {AT(registrar), PATH, false, 0, "registrar.json",
-     "profile with one officer's key, used to add and revoke the keys of signed-in users whose key "
-     "has no purpose, as below feature level 4; if left out, only an officer changes such keys"},
+     "profile with one officer's key, which signs `invitations`; if left out, none"},
     {AT(invitations), GRANTS, false, 0, "[solar.roq, monnaie.galet=galet.]",
      "contracts, or `\"*\"` for all, whose managers invite the people of their lists through the "
      "`registrar`. A party's name must be `CONTRACT.`, or a prefix given after `=`, and a member "
      "number; if left out, only officers invite"},
     {AT(invitations_per_day), NUMBER, false, 1000000, "1000",
      "rate limit per manager in invitations per day, all of which may come at once"},
-    {AT(invitations_only), BOOL, false, 0, "false",
-     "the `registrar` signs only `invitations`, and changes no keys of signed-in users"},
     {AT(job_failover), BOOL, false, 0, "false",
      "while the node is down, jobs use another node of `profile`, and trust it to say who is "
      "signed in. Their files stay here"},
-    {AT(signed_changes), BOOL, false, 0, "false",
-     "jobs that change keys or people lists need the party's signature, not only her session"},
-    {AT(require_passkey), BOOL, false, 0, "false",
+    {AT(require_passkey), BOOL, false, 0, "true",
      "the web UI lets a party in only by passkey; codes and other keys only create one"},
     {.name = "sign_out_s",
      offsetof(struct settings, sign_out_s),
      NUMBER,
      false,
      86400,
-     "0",
+     "1800",
      "seconds without input after which the web UI signs out, also staff; 0 disables it"},
     {AT(person_calls_per_s), NUMBER, false, 1000000, "100",
      "rate limit per party in calls per second; a burst may be twice as large"},
@@ -125,7 +120,7 @@ static const struct config_key KEYS[] = {
      NUMBER,
      false,
      10000,
-     "0",
+     "20",
      "lines per second of each kind in the security log; 0 disables it"},
     {AT(person_streams), NUMBER, false, 65536, "16", "maximum open streams per party"},
     {AT(address_calls_per_s), NUMBER, false, 1000000, "100",
@@ -277,8 +272,13 @@ static err take_custom(const struct config_value *v, const struct config_key *k,
     return config_value_path(v, field);
 }
 
-static const struct config_schema SCHEMA = {
-    .program = "concordat-gateway", .keys = KEYS, .key_count = KEY_COUNT, .custom = take_custom};
+static const char *const RETIRED[] = {"invitations_only", "signed_changes", NULL};
+
+static const struct config_schema SCHEMA = {.program = "concordat-gateway",
+                                            .keys = KEYS,
+                                            .key_count = KEY_COUNT,
+                                            .retired = RETIRED,
+                                            .custom = take_custom};
 
 static bool is_loopback(const char *listen)
 {
@@ -289,7 +289,7 @@ static bool is_loopback(const char *listen)
 
 static void set_defaults(struct settings *s)
 {
-    *s = (struct settings){.log_level = LOG_LEVEL_INFO};
+    *s = (struct settings){.log_level = LOG_LEVEL_INFO, .require_passkey = true};
     arena_init(&s->arena, CONFIG_ARENA_BYTES);
     const char *state = getenv("STATE_DIRECTORY"); /* systemd separates several by colons */
     if (state != NULL && state[0] == '/') {

@@ -45,7 +45,6 @@ struct settings {
     size_t manager_count;
     struct settings_contracts invitations; /* "*", CONTRACT or CONTRACT=PREFIX */
     uint32_t invitations_per_day;
-    bool invitations_only;
     const char *directory; /* NULL: none, as for the following */
     const char *mail_status;
     const char *institution_name, *institution_logo, *institution_color, *institution_address,
@@ -56,7 +55,7 @@ struct settings {
     uint32_t address_calls_per_s, address_streams, address_connections;
     uint32_t connections_max, streams_max;
     uint32_t security_log_per_s;
-    bool signed_changes, require_passkey, job_failover;
+    bool require_passkey, job_failover;
     uint32_t sign_out_s;                                          /* 0: never */
     const char *public_party, *public_party_key, *credential_key; /* NULL: none */
     struct settings_contracts check_mandates, check_documents, ballots;

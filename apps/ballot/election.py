@@ -65,7 +65,7 @@ class Election:
         archive = self.folder / "tool/open.bel"
         if not archive.exists():
             archive.parent.mkdir()
-            self.run("ledger", "export", archive)
+            self.run("export", archive)
         return execute("belenios-tool", "election", "generate-ballot", "--dir", archive.parent,
                        "--privcred", self.story.write(f"{self.name}/tool/code", code), "--choice",
                        self.story.write(f"{self.name}/tool/choice", json.dumps([choices]))).strip()

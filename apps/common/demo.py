@@ -27,7 +27,7 @@ LAST_SAFE_TIME = datetime.time(23, 59, 45)
 PUBLIC_PARTIES = ",".join(f"{institution}.{service}" for service in ("box", "checker")
                           for institution in ("ville", "energie", "social"))
 # Passkeys stay optional, so that a visitor can also use the roles' key files.
-PROTECTIONS = ("--invitation-days=30", "--protections", f"--set=service_parties={PUBLIC_PARTIES}",
+PROTECTIONS = ("--invitation-days=30", f"--set=service_parties={PUBLIC_PARTIES}",
                "--set-gateway=require_passkey=false")
 
 AddOptions = Callable[[argparse.ArgumentParser], None]
@@ -107,7 +107,7 @@ class Story:
                   + (f"; only {' and '.join(hosts)} host it" if hosts else ""))
         options = [*options, *([f"--hosts={','.join(hosts)}"] if hosts else [])]
         self._zone = zone = self.zone_override or zone
-        self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
+        self.lab("up", "--build", self.build, "--zone", zone, "--apart",
                  "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
                  *options, *(f"--invitations={rule}" for rule in invitations),
                  "--directory", "--requests", *(f"--manager={party}" for party in managers))

@@ -84,11 +84,6 @@ struct rules_program *law_text_compile(const struct rules_env *env, struct bytes
                  "%s needs level %u, and a ledger at level %u refuses it: the institutions raise "
                  "theirs by `concordat upgrade raise`, or the text does without what is marked",
                  path, needed, env->level);
-        char released[PATH_MAX];
-        if (law_find_released(path, "0.1", released)) {
-            complain(EXIT_REFUSED, "the delivered contract of release 0.1 runs at level 1: %s",
-                     released);
-        }
     }
     return NULL;
 }

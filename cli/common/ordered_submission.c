@@ -6,7 +6,7 @@
 
 static size_t window(const struct ordered_submission *o)
 {
-    if (o->unsupported || o->recorded == 0) {
+    if (o->recorded == 0) {
         return 1;
     }
     return 2 * o->recorded < SEQUENCE_REQUESTS_MAX ? 2 * o->recorded : SEQUENCE_REQUESTS_MAX;
@@ -71,12 +71,7 @@ static err submit_sequence(struct ordered_submission *o, size_t count, struct ar
     }
     submit_sequence_request_encode(&(struct submit_sequence_request){envelopes, count},
                                    &s->request);
-    const err e = ask(o, METHOD_SUBMIT_SEQUENCE, count, a, &answer);
-    if (failed(e) && s->refusal.unimplemented) {
-        o->unsupported = true;
-        return err_ok();
-    }
-    TRY(e);
+    TRY(ask(o, METHOD_SUBMIT_SEQUENCE, count, a, &answer));
     TRY(submit_sequence_reply_decode(answer, a, &r, &s->why));
     if (r->reply_count > count) {
         return err_fail(&s->why, ERR_INVALID, "the node sent %zu replies to %zu requests",

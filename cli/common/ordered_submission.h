@@ -3,8 +3,7 @@
  *   add > queue > SubmitSequence > replies to a prefix > on_reply
  *                   no reply: Submit for the first alone, which gives the reason
  *
- * A sequence is twice as long as the last one's recorded prefix. Nodes of earlier releases get one
- * request at a time. */
+ * A sequence is twice as long as the last one's recorded prefix. */
 #ifndef CLI_COMMON_ORDERED_SUBMISSION_H
 #define CLI_COMMON_ORDERED_SUBMISSION_H
 
@@ -29,7 +28,6 @@ struct ordered_submission {
     bool has_begun;
     uint64_t first_height; /* of the ledger before anything was sent */
     size_t recorded;       /* by the last call */
-    bool unsupported;      /* a node lacks SubmitSequence */
 };
 
 /* Queues a copy of a signed request, and submits when enough are queued. A failure's reason is in

@@ -74,8 +74,7 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
     return policy;
 }
 
-void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control,
-                                const char *remedy)
+void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control)
 {
     const char *readers = access_control ? "the officers of every institution with a node, and "
                                            "every client certificate of a reader's institution,"
@@ -85,9 +84,10 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
             policy->statements[i]->kind == POLICY_SECRET) {
             complain(EXIT_DONE,
                      "warning: %.*s holds sensitive data (%.*s), and strict reads are off: %s can "
-                     "read it. To turn them on, %s",
+                     "read it. To turn them on, run `concordat proposal new action "
+                     "setting_change --arg name=strict_reads --arg value=true`",
                      BYTES_ARG(policy->program->facts.contract),
-                     BYTES_ARG(policy->statements[i]->title), readers, remedy);
+                     BYTES_ARG(policy->statements[i]->title), readers);
         }
     }
 }

@@ -33,11 +33,6 @@ bool reading_keys(const struct given *g, struct bytes place, struct bytes ret[RU
     return true;
 }
 
-bool reading_is_exact(struct bytes place, size_t key_count)
-{
-    return key_count > 0 || bytes_has_prefix(place, bytes_text("["));
-}
-
 /* ---- times ---- */
 
 /* From 1, as 0 would be no bound; no block has a time before that or at the greatest one. */
@@ -86,46 +81,4 @@ bool reading_times(const struct given *g, struct civil_zone zone, uint64_t *ret_
 {
     return time_read(g, "since", 0, zone, ret_from_ns) &&
            time_read(g, "until", 1, zone, ret_until_ns);
-}
-
-/* ---- nodes ---- */
-
-static err pass(struct reading *r)
-{
-    const char *only = given_value(r->s->given, "node");
-    if (++r->passed >= (only != NULL ? 1 : r->s->profile.node_count)) {
-        return err_fail(&r->s->why, ERR_DENIED,
-                        "%s an older release, which cannot read in this way: upgrade a node "
-                        "(`concordat upgrade status`), or ask without these options",
-                        only != NULL ? "that node runs" : "all nodes that answer run");
-    }
-    client_rotate(r->s->client);
-    return err_ok();
-}
-
-err reading_find_node(struct reading *r)
-{
-    struct session *s = r->s;
-    while (r->revision > 0) {
-        struct status_reply *status = NULL;
-        struct bytes answer;
-        buf_clear(&s->request);
-        status_request_encode(&(struct status_request){0}, &s->request);
-        TRY(session_ask(s, METHOD_STATUS, &answer));
-        TRY(status_reply_decode(answer, &s->arena, &status, &s->why));
-        if (status->read_revision >= r->revision) {
-            return civil_zone_parse(status->zone, &r->zone) == NUM_OK
-                       ? err_ok()
-                       : err_fail(&s->why, ERR_UNSUPPORTED,
-                                  "this program does not know the ledger's zone; upgrade it");
-        }
-        TRY(pass(r));
-    }
-    return err_ok();
-}
-
-err reading_pass_node(struct reading *r)
-{
-    TRY(pass(r));
-    return reading_find_node(r);
 }

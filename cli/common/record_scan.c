@@ -22,7 +22,7 @@ static void on_message(void *ctx, struct bytes message)
     if (failed(r->e)) {
         return;
     }
-    r->scan->hidden |= reply->contracts_filtered || reply->revision < READ_REVISION_REQUESTS;
+    r->scan->hidden |= reply->contracts_filtered;
     r->scan->pruned |= reply->skipped_to > 0;
     for (size_t i = 0; i < reply->entry_count; i++) {
         r->scan->on_record(r->scan->ctx, &reply->entries[i]);

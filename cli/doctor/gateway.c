@@ -8,7 +8,7 @@
 #include "input/json_access.h"
 
 /* nginx refuses more than 1 MiB by default. */
-enum { UPLOAD_BYTES = 2 << 20, KEY_PURPOSES_LEVEL = 4 };
+enum { UPLOAD_BYTES = 2 << 20 };
 
 #define STATE_DIRECTORY "/var/lib/concordat-gateway"
 
@@ -97,31 +97,6 @@ static void check_proxy(struct doctor *d, const json_t *report)
     }
 }
 
-static void check_sign_up(struct doctor *d, const json_t *report)
-{
-    const struct diagnosis part = doctor_part(d, "sign-up");
-    const bool has_registrar = json_get_bool(report, "registrar");
-    if (d->level == 0 || !json_get_bool(report, "pages")) {
-        return;
-    }
-    if (d->level < KEY_PURPOSES_LEVEL && !has_registrar) {
-        diagnosis_add(part, DIAGNOSIS_PROBLEM, "add a `registrar`",
-                      "invitations cannot be used: feature level %u needs a registrar", d->level);
-    } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar &&
-               json_get_bool(report, "invitations")) {
-        diagnosis_add(part, DIAGNOSIS_OFF,
-                      "set `invitations_only: true` once `concordat party list --without-purpose` "
-                      "is short",
-                      "the registrar also changes the keys of signed-in users");
-    } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar) {
-        diagnosis_add(part, DIAGNOSIS_OFF,
-                      "remove `registrar` once `concordat party list --without-purpose` is short",
-                      "the gateway holds an officer's key");
-    } else if (!has_registrar) {
-        diagnosis_add(part, DIAGNOSIS_OK, NULL, "people sign their own key changes");
-    }
-}
-
 /* The service gets its default directory from systemd. */
 static struct tool_result diagnose(struct doctor *d, const char *config)
 {
@@ -158,7 +133,6 @@ void doctor_check_gateway(struct doctor *d, const char *config)
         }
         check_proxy(d, report);
     }
-    check_sign_up(d, report);
     if (json_object_get(report, "directory") != NULL) {
         d->has_gateway_directory = true;
         if (d->applications != NULL) {

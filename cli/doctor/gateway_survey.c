@@ -66,15 +66,12 @@ static bool is_of_another_ledger(const struct profile *p, const json_t *body)
     return differs;
 }
 
-/* null if a gateway of this ledger has answered. One before release 0.5 knows no such path. */
+/* null if a gateway of this ledger has answered. */
 static json_t *error_of(const struct profile *p, const struct http_fetch_result *r,
                         const json_t *body)
 {
     if (r->status == 0) {
         return show_text(bytes_text(r->error));
-    }
-    if (r->status == 404 && strcmp(diagnosis_text(body, "reason"), "MALFORMED") == 0) {
-        return json_null();
     }
     if (r->status != 200) {
         return json_sprintf("HTTP %u", r->status);

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/scoped.h"
+#include "cli/common/current_level.h"
 #include "cli/common/probe.h"
 #include "cli/common/show.h"
 #include "cli/doctor/alarm_groups.h"
@@ -15,7 +16,6 @@
 #include "proto/methods.h"
 #include "proto/service.h"
 
-enum { KEY_PURPOSES_LEVEL = 4 };
 #define CLOCK_SKEW_NS_MAX (INT64_C(2) * (int64_t)NS_PER_S)
 
 struct node_answer {
@@ -55,9 +55,6 @@ static struct node_answer ask_node(struct doctor *d, const struct profile *p,
 
 static void report_receipts(struct diagnosis ledger, const struct status_reply *r)
 {
-    if (r->cosigners_needed == 0) {
-        return; /* an earlier release */
-    }
     if (r->cosigners < r->cosigners_needed) {
         diagnosis_add(ledger, DIAGNOSIS_PROBLEM,
                       "bring back the nodes that `concordat status` names",
@@ -132,13 +129,13 @@ static void report_status(struct doctor *d, const struct status_reply *r)
     report_alarms(d, r);
     report_index_builds(d, r);
     if (!r->strict_reads) {
-        diagnosis_add(ledger, DIAGNOSIS_OFF,
-                      "propose the setting strict_reads, from feature level 3",
+        diagnosis_add(ledger, DIAGNOSIS_OFF, "propose the setting strict_reads",
                       "officers read everything at their own node");
     }
-    if (d->level < KEY_PURPOSES_LEVEL) {
-        diagnosis_add(ledger, DIAGNOSIS_OFF, "raise the ledger to feature level 4",
-                      "invitations do not expire at feature level %u", d->level);
+    if (d->level < level_current()) {
+        diagnosis_add(ledger, DIAGNOSIS_PROBLEM, "repeat `concordat upgrade raise`",
+                      "offices can record nothing at feature level %u; they need level %u",
+                      d->level, level_current());
     }
 }
 

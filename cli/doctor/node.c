@@ -10,7 +10,7 @@ static void list_protections(struct doctor *d, const struct config *c)
 {
     const struct diagnosis node = doctor_part(d, "node");
     if (c->person_quota_mib == 0) {
-        diagnosis_add(node, DIAGNOSIS_OFF, "set `person_quota_mib: 8` on all nodes",
+        diagnosis_add(node, DIAGNOSIS_OFF, "remove `person_quota_mib: 0` on all nodes",
                       "one person can write without limit");
     }
     if (c->auto_refuse_s == 0) {
@@ -18,7 +18,7 @@ static void list_protections(struct doctor *d, const struct config *c)
                       "a leader with a proven fault is not cut off");
     }
     if (c->security_log_per_s == 0) {
-        diagnosis_add(node, DIAGNOSIS_OFF, "set `security_log_per_s: 20`",
+        diagnosis_add(node, DIAGNOSIS_OFF, "remove `security_log_per_s: 0`",
                       "there is no security log");
     }
     if (c->metrics == NULL) {

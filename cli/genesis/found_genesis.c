@@ -139,15 +139,14 @@ static const char *kept_path(const struct founder *own, const char *name, struct
                : founder_path(own, a, name);
 }
 
-err found_genesis_sign(const struct founder *own, const struct genesis_file *f, bool never_ran,
-                       struct arena *a, struct errtext *reterr)
+err found_genesis_sign(const struct founder *own, const struct genesis_file *f, struct arena *a,
+                       struct errtext *reterr)
 {
     uint32_t count = 0;
     const struct genesis_signing s = {
         .institution = own->institution,
         .key = founder_path(own, a, "institution/governance.key"),
         .sig = found_genesis_signature_path(own, a),
-        .never_ran = never_ran,
     };
     unlink(s.sig); /* of an earlier document */
     TRY(genesis_sign(f, &s, &count, reterr));

@@ -36,10 +36,9 @@ size_t found_genesis_node_count(const struct founder *own, const struct genesis_
 /* INSTITUTION.sig in the working directory. */
 const char *found_genesis_signature_path(const struct founder *own, struct arena *a);
 
-/* Writes that file, and keeps the genesis in the folder. See genesis_sign for never_ran and the
- * errors. */
-err found_genesis_sign(const struct founder *own, const struct genesis_file *f, bool never_ran,
-                       struct arena *a, struct errtext *reterr) ERR_MUST_USE;
+/* Writes that file, and keeps the genesis in the folder. See genesis_sign for the errors. */
+err found_genesis_sign(const struct founder *own, const struct genesis_file *f, struct arena *a,
+                       struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads the signed genesis and stores all signatures beside it. Call genesis_file_done also on
  * failure. NOT_FOUND: not signed yet; otherwise as genesis_signatures_merge. */

@@ -155,8 +155,8 @@ static err check_levels(const struct genesis_file *f, struct errtext *reterr)
             const struct proposal_heading heading = proposal_heading(g->contracts[i]);
             return err_fail(reterr, ERR_INVALID,
                             "%s needs level %u, and the ledger would begin at level %u: found it "
-                            "with --level %u; `concordat contract check FILE --level %u` shows why",
-                            heading.line, needed, env.level, needed, env.level);
+                            "with --draft; `concordat contract check FILE --level %u` shows why",
+                            heading.line, needed, env.level, env.level);
         }
     }
     return err_ok();

@@ -310,7 +310,7 @@ static void print_level(const struct genesis *g)
     printf("rules       of level %" PRIu32 "%s%s\n", g->level, facts == NULL ? "" : ": ",
            facts == NULL ? ", which this release does not know" : facts->brings);
     if (g->level >= LEVEL_3) {
-        printf("reads       %s\n", g->strict_reads ? "strict" : "not strict (see --strict-reads)");
+        printf("reads       %s\n", g->strict_reads ? "strict" : "not strict");
     }
     if (g->draft) {
         printf("DRAFT       permanently a test ledger: later releases may refuse to open it\n");

@@ -10,109 +10,6 @@
 #include "cli/common/key_source.h"
 #include "cli/genesis/genesis_level.h"
 #include "crypto/keyfile.h"
-#include "ledger/state/level.h"
-
-/* ---- the note of what a key has founded ---- */
-
-/* Lines "LEDGER_ID ORIGIN HEAD_KEY HEAD_KEY ...", and comments. */
-static const char NOTE_HEAD[] =
-    "# Ledgers that the key beside this file has founded: id, origin, the nodes' head keys.\n"
-    "# `concordat genesis sign` reads it, so that a trial cannot harm the real ledger.\n";
-
-enum { NOTE_BYTES = 1 << 20 };
-
-/* Whether a line of the note contradicts the document: another ledger, the same origin and a head
- * key that both have. From level 2 on signed heads name their ledger, and contradict in no
- * other. */
-static bool line_contradicts(struct bytes line, const struct genesis_file *f, const char *id)
-{
-    const struct genesis *g = f->genesis;
-    char origin[ORIGIN_BYTES_MAX + 3];
-    char key[SIGN_PUBLIC_TEXT_SIZE];
-    snprintf(origin, sizeof origin, " %.*s ", (int)g->origin.size, (const char *)g->origin.data);
-    if (g->level >= LEVEL_2 || line.size < 64 || memcmp(line.data, id, 64) == 0 ||
-        !bytes_has_prefix(bytes_of(line.data + 64, line.size - 64), bytes_text(origin))) {
-        return false;
-    }
-    for (uint32_t i = 0; i < g->node_count; i++) {
-        sign_public_print(g->nodes[i].head_key, key);
-        if (memmem(line.data, line.size, key, strlen(key)) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static err refuse(const struct genesis_signing *s, struct bytes line, struct errtext *reterr)
-{
-    return err_fail(reterr, ERR_CONFLICT,
-                    "%s signed ledger %.12s... before, with the same origin and the same keys of "
-                    "nodes. If a node "
-                    "of it ever ran, its signed heads contradict this ledger's: make new keys "
-                    "(`concordat founding "
-                    "keygen`, or `node keygen --force` for each node), or take another origin. If "
-                    "none ever did, add "
-                    "--never-ran",
-                    s->key, (const char *)line.data);
-}
-
-/* The note's other lines go to ret. */
-static err note_read(const struct genesis_signing *s, const struct genesis_file *f, const char *id,
-                     const char *path, struct buf *ret, struct errtext *reterr)
-{
-    SCOPED(buf) old = buf_empty(NOTE_BYTES);
-    struct errtext why;
-    err e = keyfile_read_public(path, &old, &why);
-    if (failed(e) && !err_is(e, ERR_NOT_FOUND)) {
-        (void)complain(EXIT_DONE, "warning: %s: what this key signed before is not known",
-                       why.text);
-    }
-    e = err_ok();
-    for (size_t at = 0; at < old.size && !failed(e);) {
-        const uint8_t *end = memchr(old.data + at, '\n', old.size - at);
-        size_t size = end == NULL ? old.size - at : (size_t)(end - old.data) - at;
-        struct bytes line = bytes_of(old.data + at, size);
-        bool contradicts = line_contradicts(line, f, id);
-        if (contradicts && !s->never_ran) {
-            e = refuse(s, line, reterr);
-        } else if (!contradicts && size > 64 && line.data[0] != '#' &&
-                   memcmp(line.data, id, 64) != 0) {
-            buf_put_bytes(ret, line);
-            buf_put_u8(ret, '\n');
-        }
-        at += size + 1;
-    }
-    return e;
-}
-
-/* Before the signature exists, or a crash between the two would forget it. */
-static err note_keep(const struct genesis_signing *s, const struct genesis_file *f,
-                     const struct sign_key *signer, struct errtext *reterr)
-{
-    char path[PATH_MAX];
-    char id[65];
-    char key[SIGN_PUBLIC_TEXT_SIZE];
-    SCOPED(buf) text = buf_empty(NOTE_BYTES);
-    struct errtext why;
-    const struct genesis *g = f->genesis;
-    hex_encode(bytes_of(f->id, sizeof f->id), id);
-    TRY(key_source_state_path(s->key, signer, "signed", path, reterr));
-    buf_put_text(&text, NOTE_HEAD);
-    TRY(note_read(s, f, id, path, &text, reterr));
-    buf_printf(&text, "%s %.*s ", id, (int)g->origin.size, (const char *)g->origin.data);
-    for (uint32_t i = 0; i < g->node_count; i++) {
-        sign_public_print(g->nodes[i].head_key, key);
-        buf_printf(&text, "%s%s", i == 0 ? "" : " ", key);
-    }
-    buf_put_u8(&text, '\n');
-    if (failed(keyfile_write_public(path, buf_bytes(&text), &why))) {
-        (void)complain(EXIT_DONE,
-                       "warning: %s: no note is kept of this signature. Use the keys of this "
-                       "ledger for no other one of the same origin",
-                       why.text);
-    }
-    return err_ok();
-}
 
 /* ---- signing ---- */
 
@@ -168,9 +65,6 @@ static err add(const struct genesis_file *f, const struct genesis_signing *s, st
     sign_key_public(key, one.key);
     TRY(check_signer(f, s->institution, one.key, reterr));
     err e = read_signatures(s->sig, f->id, &sig_wire, &sig, reterr);
-    if (!failed(e)) {
-        e = note_keep(s, f, key, reterr);
-    }
     if (!failed(e)) {
         genesis_signing_input(f->id, input);
         sign_message(key, bytes_of(input, sizeof input), one.value);

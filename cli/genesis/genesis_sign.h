@@ -7,13 +7,10 @@
 struct genesis_signing {
     const char *institution, *key; /* who signs, with which governance key (a file) */
     const char *sig;               /* the file that gets the signature */
-    bool never_ran; /* what the key signed before under this origin was never started */
 };
 
 /* Adds the institution's signature to the file `sig`, which may be absent; *ret_count: how many it
- * has then. Beside the key a note is kept of what it founded (KEY.signed): a second ledger of the
- * same origin with a head key of the first is refused with CONFLICT, because heads of the tree do
- * not name their ledger below level 2, so those of a trial would contradict those of the real one.
+ * has then.
  * UNSUPPORTED, INVALID: a level that this release does not found. */
 err genesis_sign(const struct genesis_file *f, const struct genesis_signing *s, uint32_t *ret_count,
                  struct errtext *reterr) ERR_MUST_USE;

@@ -9,8 +9,6 @@
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/source_map.h"
-#include "cli/genesis/genesis_level.h"
-#include "cli/governance/version_choice.h"
 #include "cli/template/tokens.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
@@ -322,9 +320,6 @@ static err check_policy(const struct genesis *g, uint32_t index,
     if (valid) {
         policy_file_warn_retention(program, policy);
     }
-    if (valid && !g->strict_reads) {
-        policy_file_warn_sensitive(policy, true, "add --strict-reads");
-    }
     rules_policy_free(policy);
     rules_program_free(program);
     return valid ? err_ok() : err_fail(reterr, ERR_INVALID, "fix or remove %s", label);
@@ -336,51 +331,6 @@ err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr)
     err e = parse_measures(g, &registry, reterr);
     for (uint32_t i = 0; i < g->contract_count && !failed(e); i++) {
         e = g->policies[i].size > 0 ? check_policy(g, i, registry, reterr) : e;
-    }
-    rules_registry_free(registry);
-    return e;
-}
-
-static void add_others(const struct genesis *g, uint32_t reader, struct arena *a,
-                       struct fit_target *target)
-{
-    for (uint32_t i = 0; i < g->contract_count; i++) {
-        struct source_tokens k;
-        if (i != reader && !failed(tokens_read(g->contracts[i], a, &k, NULL))) {
-            const size_t name = tokens_find(&k, 0, "contract") + 1;
-            fit_target_add(target, bytes_text(tokens_join(&k, name, tokens_name_end(&k, name), a)),
-                           g->contracts[i], a);
-        }
-    }
-}
-
-static err choose_version(struct genesis *g, uint32_t index, const struct rules_registry *registry,
-                          struct arena *a, struct errtext *reterr)
-{
-    struct template_source file = {.text = g->contracts[index], .policy = g->policies[index]};
-    struct fit_target target = {
-        .registry = registry, .level = g->level, .in_text_order = g->level < LEVEL_3};
-    struct arena scratch;
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
-    add_others(g, index, &scratch, &target);
-    const err e = version_choose_file(&target, &file, &scratch, reterr);
-    if (!failed(e) && !bytes_equal(file.text, g->contracts[index])) {
-        g->contracts[index] = arena_copy(a, file.text);
-        g->policies[index] = arena_copy(a, file.policy);
-    }
-    arena_done(&scratch);
-    return e;
-}
-
-err genesis_spec_choose_versions(struct genesis *g, struct arena *a, struct errtext *reterr)
-{
-    struct rules_registry *registry = NULL;
-    err e = g->contract_count > 0 ? parse_measures(g, &registry, reterr) : err_ok();
-    for (uint32_t i = 0; i < g->contract_count && !failed(e);) {
-        const struct bytes before = g->contracts[i];
-        e = choose_version(g, i, registry, a, reterr);
-        /* Its readers may no longer fit. This ends, because versions only get older. */
-        i = bytes_equal(before, g->contracts[i]) ? i + 1 : 0;
     }
     rules_registry_free(registry);
     return e;
@@ -445,29 +395,11 @@ static err take_head_interval(struct spec *s, const json_t *root, struct genesis
     return err_ok();
 }
 
-/* Whether this release may found such a ledger is judged when the document is made. */
-static err take_level(struct spec *s, const json_t *root, struct genesis *g)
-{
-    const json_t *level = json_object_get(root, "level");
-    json_int_t number = level == NULL ? GENESIS_LEVEL_DEFAULT : json_integer_value(level);
-    if (number < 1 || number > UINT32_MAX) {
-        return fail(s, "level", "a number from 1 is expected");
-    }
-    g->level = (uint32_t)number;
-    g->draft = json_is_true(json_object_get(root, "draft"));
-    const json_t *strict = json_object_get(root, "strict_reads");
-    if (strict != NULL && !json_is_boolean(strict)) {
-        return fail(s, "strict_reads", "true or false is expected");
-    }
-    g->strict_reads = json_is_true(strict);
-    return err_ok();
-}
-
 static err take_all(struct spec *s, const json_t *root, struct genesis *g)
 {
-    static const char *const known[] = {
-        "origin",  "zone",      "public_reading",   "measures", "institutions", "nodes",
-        "parties", "contracts", "head_interval_ms", "level",    "draft",        "strict_reads"};
+    static const char *const known[] = {"origin",           "zone",  "public_reading", "measures",
+                                        "institutions",     "nodes", "parties",        "contracts",
+                                        "head_interval_ms", "draft"};
     const char *key;
     json_t *value;
     json_object_foreach((json_t *)(uintptr_t)root, key, value)
@@ -485,7 +417,7 @@ static err take_all(struct spec *s, const json_t *root, struct genesis *g)
     g->public_reading = json_is_true(json_object_get(root, "public_reading"));
     g->limits = genesis_limits_default();
     TRY(take_head_interval(s, root, g));
-    TRY(take_level(s, root, g));
+    g->draft = json_is_true(json_object_get(root, "draft"));
     TRY(take_measures(s, root, g));
     TRY(take_members(s, root, g));
     return take_contracts(s, root, g);
@@ -513,12 +445,11 @@ static err file_read(const char *path, json_t **ret, struct errtext *reterr)
     return err_ok();
 }
 
-err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret, bool *ret_has_level,
+err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret,
                       struct errtext *reterr)
 {
     json_t *root = NULL;
     TRY(file_read(path, &root, reterr));
-    *ret_has_level = json_object_get(root, "level") != NULL;
     err e = genesis_spec_take(root, path, a, ret, reterr);
     json_decref(root);
     return e;

@@ -10,7 +10,7 @@
  *                "client": "10.0.0.1:7101", "certificate": "ville/node/node.crt",
  *                "head_key": "ville/node/head.key.pub"}],
  *     "parties": [{"name": "enedis", "institution": "energie", "keys": ["enedis.key.pub"]}],
- *     "contracts": ["solar.rules"], "head_interval_ms": 1000, "level": 3 }
+ *     "contracts": ["transfer.rules"], "head_interval_ms": 1000 }
  *
  * measures, officers, parties, contracts, public_reading, head_interval_ms and level may be left
  * out. head_interval_ms is how long a node waits after a signed head of the tree before it signs
@@ -27,7 +27,7 @@
 
 /* Reads the description and all files it names into *ret (whose created_ns the caller has set), in
  * the arena. INVALID with the path of the bad member; IO, NOT_FOUND of a file. */
-err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret, bool *ret_has_level,
+err genesis_spec_read(const char *path, struct arena *a, struct genesis *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
 /* The same of a description in memory; paths in it are relative to the folder of `path`, by which
@@ -39,12 +39,7 @@ err genesis_spec_take(const json_t *root, const char *path, struct arena *a, str
 err genesis_spec_nodes(const char *path, struct arena *a, struct node_entry **ret,
                        uint32_t *ret_count, struct errtext *reterr) ERR_MUST_USE;
 
-/* Once the level is known, replaces delivered contracts that do not fit it or each other
- * (cli/governance/version_choice.h). The new texts are in the arena. */
-err genesis_spec_choose_versions(struct genesis *g, struct arena *a,
-                                 struct errtext *reterr) ERR_MUST_USE;
-
-/* Compiles and tests the read policies, once the level is known to keep them. */
+/* Compiles and tests the read policies. */
 err genesis_spec_check_policies(const struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
 
 /* The PEM text of the certificate of one node of a description, in the arena. */

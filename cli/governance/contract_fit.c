@@ -19,7 +19,8 @@ struct checker {
 
 /* ---- the ledger's contracts ---- */
 
-void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a)
+static void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text,
+                           struct arena *a)
 {
     struct fit_contract *c = arena_new(a, 1, sizeof *c);
     *c = (struct fit_contract){.name = arena_text(a, name), .text = text, .next = t->contracts};
@@ -67,7 +68,7 @@ void fit_target_expect(struct fit_target *t, struct bytes name, struct bytes tex
 static err load(const struct checker *k, const struct fit_contract *c, struct law *ret)
 {
     struct rules_diag diag;
-    if (k->target->session != NULL && c->text.size == 0) {
+    if (c->text.size == 0) {
         return law_load_version(k->target->session, c->name, 0, ret);
     }
     *ret = (struct law){.programs = {law_compile_deployed(c->text, k->target->registry, &diag)},
@@ -163,8 +164,7 @@ static err check_owner(struct checker *k, struct bytes name)
     const struct fit_contract *c = find(k->target, name);
     struct errtext mismatch;
     struct law owner;
-    if (c == NULL || (k->target->in_text_order &&
-                      bytes_compare(c->text, rules_program_facts(k->program)->text) > 0)) {
+    if (c == NULL) {
         if (!k->target->draft || rules_program_facts(k->program)->replaces > 0) {
             note(k, arena_printf(k->arena, "it reads %.*s, which is not deployed", BYTES_ARG(name)),
                  command_to_add(k, name));
@@ -294,7 +294,7 @@ err contract_fit(struct fit_target *t, const struct template_source *version, st
     struct checker k = {.target = t, .arena = a, .found = {.commands = ""}, .why = reterr};
     struct contract_template compiled = {0};
     err e;
-    require(t->session == NULL || reterr == &t->session->why);
+    require(reterr == &t->session->why);
     TRY_GOTO(e, done, compile(&k, version, &compiled));
     k.program = compiled.program;
     if (!t->draft) {
@@ -310,4 +310,20 @@ err contract_fit(struct fit_target *t, const struct template_source *version, st
 done:
     template_close(&compiled);
     return e;
+}
+
+err contract_fit_require(struct fit_target *t, const struct template_source *version,
+                         const char *last, struct arena *a)
+{
+    struct obstacle obstacle = {.reason = NULL};
+    TRY(contract_fit(t, version, a, &obstacle, &t->session->why));
+    if (obstacle.reason == NULL) {
+        return err_ok();
+    }
+    if (obstacle.commands[0] != '\0') {
+        complain(EXIT_REFUSED, "run these in order, each after the vote on the one before:%s\n  %s",
+                 obstacle.commands, last);
+    }
+    return err_fail(&t->session->why, ERR_CONFLICT, "this version does not fit the ledger: %s",
+                    obstacle.reason);
 }

@@ -8,14 +8,13 @@
 
 struct fit_contract {
     const char *name;
-    struct bytes text;  /* in a genesis or a proposal; empty: the ledger is asked for it */
+    struct bytes text;  /* in a proposal; empty: the ledger is asked for it */
     bool reads_nothing; /* it is known to have no `uses`, and is not fetched again */
     struct fit_contract *next;
 };
 
-/* A running ledger, or a genesis. */
 struct fit_target {
-    struct session *session; /* NULL if the target is a genesis */
+    struct session *session;
     const struct rules_registry *registry;
     uint32_t level;
     struct fit_contract *contracts;
@@ -24,9 +23,6 @@ struct fit_target {
     bool draft;
     bool without_vote; /* commands name `contract deploy` rather than a proposal */
     const char *file;  /* commands name the delivered files beside this one; may be NULL */
-    /* A genesis below level 3 deploys in the order of the texts, so each version of a contract has
-     * its own place and can read only the contracts before it. */
-    bool in_text_order;
 };
 
 struct obstacle {
@@ -40,15 +36,18 @@ void fit_target_add_list(struct fit_target *t, const struct version_list *deploy
 /* The same after listing them into `a`; also sets the level. */
 err fit_target_fetch(struct session *s, struct arena *a, struct fit_target *t) ERR_MUST_USE;
 
-void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);
-
 /* Takes a proposed version for the latest one of its contract. */
 void fit_target_expect(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);
 
-/* Fails with INVALID if no ledger would compile the text. With a session, reterr must be its
+/* Fails with INVALID if no ledger would compile the text. reterr must be the session's
  * `why`. */
 err contract_fit(struct fit_target *t, const struct template_source *version, struct arena *a,
                  struct obstacle *ret, struct errtext *reterr) ERR_MUST_USE;
+
+/* Fails with CONFLICT if the version does not fit, after printing the commands that make it fit.
+ * They end with `last`, which is the caller's own command. */
+err contract_fit_require(struct fit_target *t, const struct template_source *version,
+                         const char *last, struct arena *a) ERR_MUST_USE;
 
 /* The command that upgrades a contract which was made from a template. */
 const char *fit_upgrade_command(const char *template_name, struct bytes contract, struct arena *a);

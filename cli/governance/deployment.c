@@ -8,20 +8,19 @@
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
 #include "cli/common/source_map.h"
+#include "cli/governance/contract_fit.h"
 #include "cli/governance/predecessors.h"
-#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
+#include "cli/template/provenance.h"
 #include "cli/template/tokens.h"
 #include "ledger/query/successors.h"
-#include "ledger/state/level.h"
 #include "proto/service.h"
 
 /* A read policy to deploy. */
 struct policy_source {
-    const char *path;      /* NULL: there is none */
-    bool named;            /* by the user, rather than found beside the contract */
-    struct bytes replaced; /* that of an earlier version, instead of the file's text; or empty */
+    const char *path;                 /* NULL: there is none */
+    bool named;                       /* by the user, rather than found beside the contract */
     const struct predecessor *before; /* the versions that are deployed first */
 };
 
@@ -112,16 +111,10 @@ static err check_imports(struct session *s, const struct rules_policy *policy,
     return err_ok();
 }
 
-static err policy_text(struct session *s, const struct policy_source *source, struct bytes *ret)
-{
-    *ret = source->replaced;
-    return ret->size > 0 ? err_ok() : policy_file_read(source->path, &s->arena, ret, &s->why);
-}
-
 static err read_policy(struct session *s, const struct policy_source *source, uint32_t level,
                        struct bytes *ret)
 {
-    TRY(policy_text(s, source, ret));
+    TRY(policy_file_read(source->path, &s->arena, ret, &s->why));
     if (failed(policy_level_check(*ret, level, &s->why))) {
         complain(EXIT_REFUSED, "%s: %s", source->path, s->why.text);
         return already_printed(s);
@@ -135,13 +128,6 @@ static err put_policy(struct session *s, const struct rules_program *program,
 {
     const char *path = source->path;
     struct bytes text = {0};
-    if (status->level < LEVEL_3) {
-        complain(EXIT_REFUSED,
-                 "%s: read policies need feature level 3; raise the ledger's level with "
-                 "`concordat upgrade raise`",
-                 path);
-        return already_printed(s);
-    }
     TRY(read_policy(s, source, status->level, &text));
     struct rules_policy *policy = policy_file_tested(program, text, path);
     if (policy == NULL) {
@@ -149,9 +135,7 @@ static err put_policy(struct session *s, const struct rules_program *program,
     }
     const err e = check_imports(s, policy, source);
     if (!failed(e) && !status->strict_reads) {
-        policy_file_warn_sensitive(policy, status->closed_books,
-                                   "run `concordat proposal new action setting_change --arg "
-                                   "name=strict_reads --arg value=true`");
+        policy_file_warn_sensitive(policy, status->closed_books);
     }
     policy_file_warn_retention(program, policy);
     generated_warn((struct source_file){path, text}, SOURCE_POLICY);
@@ -189,16 +173,6 @@ static err put_policy_if_any(struct session *s, const struct rules_program *prog
         return err_ok();
     }
     TRY(ask_status(s, &status));
-    if (status->level < LEVEL_3 && !source->named) {
-        struct bytes text = {0};
-        if (!failed(policy_text(s, source, &text)) &&
-            rules_policy_language(text) >= RULES_POLICY_REMOVING) {
-            return read_policy(s, source, status->level, &text);
-        }
-        complain(EXIT_DONE, "the read policy %s was left out: it needs feature level 3",
-                 source->path);
-        return err_ok();
-    }
     return put_policy(s, program, source, status, args);
 }
 
@@ -241,31 +215,34 @@ static void hint_skipped_version(struct session *s, const char *path,
     law_done(&deployed);
 }
 
-/* Replaces the text and the policy if an earlier version has to be taken. */
-static err choose_version(struct session *s, struct fit_target *target, struct arena *a,
-                          struct bytes *text, struct policy_source *policy)
+/* An unedited delivered contract, or the unedited first version rendered from one. */
+static bool is_delivered(const struct template_source *file, struct arena *a)
 {
-    struct template_source file = {.text = *text};
+    struct provenance origin;
+    if (template_unedited(file) != NULL) {
+        return true;
+    }
+    template_provenance(file->text, a, &origin);
+    return origin.status == PROVENANCE_VERIFIED && origin.version == 1;
+}
+
+/* For a delivered contract, the commands are known that make it fit. */
+static err require_fit(struct session *s, struct fit_target *target, struct arena *a,
+                       struct bytes text, const struct policy_source *policy)
+{
+    struct template_source file = {.name = target->file, .text = text};
     if (policy->path != NULL && failed(policy_file_read(policy->path, a, &file.policy, &s->why))) {
         /* An unreadable file is reported when the policy is needed. */
         return source_was_refused(&s->why) ? already_printed(s) : err_ok();
     }
-    if (policy->named || !version_file_is_delivered(&file, a)) {
+    if (policy->named || !is_delivered(&file, a)) {
         return err_ok();
     }
     TRY(fit_target_fetch(s, a, target));
     for (const struct predecessor *p = policy->before; p != NULL; p = p->next) {
         fit_target_expect(target, p->contract, p->text, a);
     }
-    TRY(version_choose_file(target, &file, a, &s->why));
-    if (!bytes_equal(file.text, *text)) {
-        *text = file.text;
-        policy->replaced = file.policy;
-        if (file.policy.size <= 0) {
-            policy->path = NULL;
-        }
-    }
-    return err_ok();
+    return contract_fit_require(target, &file, fit_deploy_command(target, target->file, a), a);
 }
 
 static err put_contract(struct session *s, bool without_vote, struct law_file *file,
@@ -288,13 +265,11 @@ static err put_contract(struct session *s, bool without_vote, struct law_file *f
         source_complain(e, &s->why);
         return already_printed(s);
     }
-    struct bytes text = loaded.text;
+    const struct bytes text = loaded.text;
     struct fit_target target = {
         .registry = file->registry, .without_vote = without_vote, .file = path};
-    TRY(choose_version(s, &target, a, &text, &policy));
-    const bool replaced = !bytes_equal(text, loaded.text); /* by a version with other tests */
-    if (!law_text_tested(file, text, path) ||
-        (!replaced && !test_folder_passes(path, file->program))) {
+    TRY(require_fit(s, &target, a, text, &policy));
+    if (!law_text_tested(file, text, path) || !test_folder_passes(path, file->program)) {
         return already_printed(s);
     }
     generated_warn(loaded, SOURCE_CONTRACT);

@@ -3,26 +3,14 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "cli/common/current_level.h"
 #include "cli/governance/govern.h"
-#include "ledger/state/level.h"
 #include "rules/rules.h"
 
 enum {
     EXPIRY_DAYS_MAX = 36600,
     INVITATION_DAYS_USUAL = 90, /* a letter that is unused by then is lost or forgotten */
 };
-
-static err check_level(struct session *s)
-{
-    uint32_t level = 0;
-    TRY(session_level(s, &level));
-    return level >= LEVEL_4
-               ? err_ok()
-               : err_fail(&s->why, ERR_INVALID,
-                          "--purpose, --label and --expires need feature level 4, and this ledger "
-                          "is at %u; leave them out, or see `concordat upgrade raise --help`",
-                          level);
-}
 
 /* "30d"; 0 for any other text. */
 static uint32_t days_of(const char *text)
@@ -45,7 +33,7 @@ err key_options_expiry(struct session *s, uint32_t default_days, struct key_expi
     if (text == NULL && days == 0) {
         return err_ok();
     }
-    TRY(check_level(s));
+    TRY(level_require_current(s));
     TRY(govern_zone(s, &zone));
     bool valid;
     if (days > 0) {
@@ -102,7 +90,7 @@ err key_options_read(struct session *s, struct key_attributes *ret)
     if (ret->purpose == KEY_PURPOSE_INVITATION) {
         key_options_warn_of_long_invitation(s, &expiry);
     }
-    return key_attributes_any(ret) ? check_level(s) : err_ok();
+    return key_attributes_any(ret) ? level_require_current(s) : err_ok();
 }
 
 void key_options_put(const struct key_attributes *a, struct buf *args)

@@ -3,13 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cli/common/current_level.h"
 #include "cli/governance/proposals.h"
-#include "ledger/state/level.h"
 
 err predecessor_option(struct session *s, uint64_t *ret)
 {
     const char *text = given_value(s->given, "after");
-    uint32_t level = 0;
     char *end = NULL;
     *ret = text == NULL ? 0 : strtoull(text, &end, 10);
     if (text == NULL) {
@@ -20,14 +19,7 @@ err predecessor_option(struct session *s, uint64_t *ret)
                         "--after: the number of a proposal is expected; see `concordat proposal "
                         "list`");
     }
-    TRY(session_level(s, &level));
-    if (level < LEVEL_5) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "--after needs feature level 5, and the ledger has level %u; propose this "
-                        "when proposal %s has been executed",
-                        level, text);
-    }
-    return err_ok();
+    return level_require_current(s);
 }
 
 err predecessors_fetch(struct session *s, uint64_t last, struct predecessor **ret)

@@ -2,9 +2,10 @@
 
 #include "base/require.h"
 #include "base/scoped.h"
+#include "cli/common/current_level.h"
+#include "cli/governance/contract_fit.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/provenance_show.h"
-#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/template/header.h"
 #include "cli/template/provenance.h"
@@ -112,11 +113,8 @@ static void schedule(struct planner *p, const struct template_source *next,
     p->own++;
     buf_init_in(&args, &p->in->arena, BODY_BYTES_MAX);
     rules_args_put_text(&args, "text", next->text);
-    if (next->policy.size > 0 && p->in->env.level >= LEVEL_3) {
+    if (next->policy.size > 0) {
         rules_args_put_text(&args, "policy", next->policy);
-    } else if (next->policy.size > 0) {
-        u->detail = arena_printf(
-            &p->in->arena, "%s; its read policy needs feature level 3 and is left out", u->detail);
     }
     u->state = UPGRADE_READY;
     u->args = buf_bytes(&args);
@@ -214,31 +212,23 @@ static struct template_upgrade *schedule_follower(struct planner *p, struct temp
     return last->follower;
 }
 
-/* Renders the steps after the first, and schedules all that can be proposed now. */
+/* Renders the steps after the first, and schedules all. */
 static err plan_steps(struct planner *p, const struct upgrade_step *first,
                       const struct template_source *next, long long version,
                       struct template_upgrade *u)
 {
     struct template_source later[UPGRADE_STEPS_MAX] = {*next};
     struct setting_change *changes[UPGRADE_STEPS_MAX] = {NULL};
-    const bool chains = p->in->env.level >= LEVEL_5;
     size_t count = 1;
     for (const struct upgrade_step *step = first->next; step != NULL; step = step->next, count++) {
         require(count < UPGRADE_STEPS_MAX);
         later[count] = later[count - 1];
         TRY(render_step(p, step, false, &later[count], &changes[count]));
         template_warn_overridden(step);
-        if (!chains) {
-            u->detail = arena_printf(
-                &p->in->arena, "%s%s %s", u->detail,
-                count == 1 ? "; after the vote, repeat this command to carry the change past"
-                           : " and",
-                template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
-        }
     }
     schedule(p, next, u);
     const struct upgrade_step *step = first->next;
-    for (size_t i = 1; chains && i < count && u->state == UPGRADE_READY; i++, step = step->next) {
+    for (size_t i = 1; i < count && u->state == UPGRADE_READY; i++, step = step->next) {
         u = schedule_follower(p, u, &later[i], version + (long long)i,
                               template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
         u->changes = changes[i];
@@ -275,8 +265,7 @@ static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
     return plan_steps(p, plan.first, &next, version + 1, u);
 }
 
-/* Plans with the newest version of the template that the ledger would take for this contract. */
-static err choose_and_plan(struct planner *p, const struct get_contract_reply *latest,
+static err plan_if_fitting(struct planner *p, const struct get_contract_reply *latest,
                            struct template_upgrade *u)
 {
     struct session *s = p->session;
@@ -288,38 +277,23 @@ static err choose_and_plan(struct planner *p, const struct get_contract_reply *l
     }
     struct upgrade_base base = {&c->history, version, latest->text,
                                 template_upgrade_request(s->given, p->in)};
-    const struct contract_template wanted = p->from;
-    const struct version_request request = {&wanted, &p->in->settings, template_render_upgrade,
-                                            &base};
-    struct version_choice choice;
-    err e = version_choose(&p->target, &request, &choice, &s->why);
-    if (!failed(e)) {
-        version_choice_warn(
-            &choice, u->contract,
-            fit_upgrade_command(s->given->arguments[0], bytes_text(u->contract), wanted.arena));
+    struct template_source first_step;
+    TRY(template_render_upgrade(&base, &p->from, &p->in->settings, &first_step, &s->why));
+    if (first_step.text.size > 0) {
+        struct arena *a = p->from.arena;
+        TRY(contract_fit_require(
+            &p->target, &first_step,
+            fit_upgrade_command(s->given->arguments[0], bytes_text(u->contract), a), a));
     }
-    if (!failed(e) && choice.replaced) {
-        p->from = choice.earlier;
-        e = plan_upgrade(p, &base, &choice.settings, u);
-        p->from = wanted;
-    } else if (!failed(e) && choice.obstacle.reason != NULL) {
-        e = err_fail(&s->why, ERR_INVALID, "%s", choice.obstacle.reason);
-    } else if (!failed(e)) {
-        e = plan_upgrade(p, &base, &p->in->settings, u);
-    }
-    if (!failed(e) && choice.replaced) {
-        u->detail = arena_printf(&p->in->arena, "%s; %s", u->detail, choice.notice);
-    }
-    template_close(&choice.earlier);
-    return e;
+    return plan_upgrade(p, &base, &p->in->settings, u);
 }
 
 /* A contract that cannot be upgraded does not stop the others. */
 static err plan_or_fail(struct planner *p, const struct get_contract_reply *latest,
                         struct template_upgrade *u)
 {
-    const err e = choose_and_plan(p, latest, u);
-    if (!err_is(e, ERR_INVALID) && !err_is(e, ERR_LIMIT)) {
+    const err e = plan_if_fitting(p, latest, u);
+    if (!err_is(e, ERR_INVALID) && !err_is(e, ERR_LIMIT) && !err_is(e, ERR_CONFLICT)) {
         return e;
     }
     u->state = UPGRADE_FAILED;
@@ -411,6 +385,7 @@ err template_upgrades_plan(struct session *s, struct template_input *in, const c
     SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     struct template_settings checked;
     struct planner p = {.session = s, .in = in, .from = in->from};
+    TRY(level_require_current(s));
     TRY(template_check_settings(&in->from, &in->settings, &checked, &s->why));
     const char *name = template_settings_text(&checked, SETTING_NAME, "");
     if (name != NULL) { /* the settings of one contract are not applied to the others */

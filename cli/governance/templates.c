@@ -199,11 +199,11 @@ struct upgrade_request template_upgrade_request(const struct given *g,
                                     .repair = given_has(g, "repair")};
 }
 
-err template_render_upgrade(void *ctx, const struct contract_template *candidate,
+err template_render_upgrade(const struct upgrade_base *base,
+                            const struct contract_template *candidate,
                             const struct template_settings *changes, struct template_source *ret,
                             struct errtext *reterr)
 {
-    const struct upgrade_base *base = ctx;
     struct upgrade_request request = base->request;
     struct upgrade_plan plan;
     struct template_output output = {.merged_signers = NULL};
@@ -272,17 +272,11 @@ json_t *template_report_warnings(struct template_input *in, const struct templat
 {
     json_t *warnings = json_array();
     struct buf text;
-    if (in->notice != NULL) { /* printed with its commands */
-        json_array_append_new(warnings, json_string(in->notice));
-    }
     buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
     template_warnings(&in->from, built, &text);
     const char *fault = template_example_fault(&in->from, built);
     if (fault != NULL) {
         buf_printf(&text, "%s\n", fault);
-    }
-    if (built->output.source.policy.size > 0 && in->env.level < LEVEL_3) {
-        buf_put_text(&text, "the read policy will be left out: it needs feature level 3\n");
     }
     char *rest = arena_text(&in->arena, buf_bytes(&text));
     for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {

@@ -31,7 +31,6 @@ struct template_input {
     uint32_t level;       /* its feature level, which can be above that of the language */
     struct contract_template from;
     struct template_settings settings;
-    const char *notice; /* if `from` stands in for the version that was asked for; or NULL */
 };
 
 /* Fails with INVALID if the rendered read policy needs a higher feature level than the ledger
@@ -64,8 +63,9 @@ struct upgrade_base {
     struct upgrade_request request;
 };
 
-/* The `render` of a version_request for an upgrade: its first step. ctx is an upgrade_base. */
-err template_render_upgrade(void *ctx, const struct contract_template *candidate,
+/* Renders the first step of an upgrade; no text if none is needed. */
+err template_render_upgrade(const struct upgrade_base *base,
+                            const struct contract_template *candidate,
                             const struct template_settings *changes, struct template_source *ret,
                             struct errtext *reterr) ERR_MUST_USE;
 

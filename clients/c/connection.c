@@ -134,7 +134,7 @@ static err reconnect(struct connection *c)
     return err_ok();
 }
 
-bool connection_renew(struct connection *c, size_t node, struct concordat_error **error)
+bool connection_renew(struct connection *c, struct concordat_error **error)
 {
     if (failed(reconnect(c))) {
         return ERROR_SET(
@@ -142,9 +142,6 @@ bool connection_renew(struct connection *c, size_t node, struct concordat_error 
             "the profile's \"cert\" and \"key\" must be a pair, as `concordat "
             "certificate new` makes them, and \"ca\" must name the authorities' certificates",
             "%s: %s", c->s.profile.path, c->s.why.text);
-    }
-    for (size_t i = 0; i < node; i++) {
-        client_rotate(c->s.client);
     }
     return true;
 }
@@ -168,7 +165,7 @@ bool connection_open(struct connection *c, const char *profile,
         c->person =
             concordat_signer_from_file(p->party, profile_key_path(p, p->party), NULL, error);
     }
-    if (*error != NULL || !connection_renew(c, 0, error)) {
+    if (*error != NULL || !connection_renew(c, error)) {
         connection_close(c);
         return false;
     }
@@ -274,13 +271,6 @@ bool connection_fail(struct connection *c, enum connection_purpose purpose,
                            "it is not known what became of the request: %s", c->s.why.text)
                : ERROR_SET(error, CONCORDAT_UNAVAILABLE, "try again later; " REMEDY_STATUS, "%s",
                            c->s.why.text);
-}
-
-bool connection_fail_older(struct concordat_error **error)
-{
-    return ERROR_SET(error, CONCORDAT_UNAVAILABLE,
-                     "upgrade a node (`concordat upgrade status`), or ask without these options",
-                     "all nodes that answer run an older release, which cannot read in this way");
 }
 
 /* ---- discovery ---- */

@@ -43,8 +43,8 @@ bool connection_open(struct connection *c, const char *profile,
 /* Accepts an all-zero struct. */
 void connection_close(struct connection *c);
 
-/* Ends all calls under way; the next one goes to the node of that place. */
-bool connection_renew(struct connection *c, size_t node, struct concordat_error **error);
+/* Ends all calls under way. */
+bool connection_renew(struct connection *c, struct concordat_error **error);
 
 uint64_t connection_now_ns(void);
 
@@ -68,9 +68,6 @@ enum connection_purpose { CONNECTION_READS, CONNECTION_PREPARES, CONNECTION_SEND
 /* Turns the failure that c->s.why tells into an error. Returns false. */
 bool connection_fail(struct connection *c, enum connection_purpose purpose,
                      struct concordat_error **error);
-
-/* The error when each node has passed over fields of a request (query.proto, "Revisions"). */
-bool connection_fail_older(struct concordat_error **error);
 
 /* Asks each node once at most for the nodes, if they may be others than those known. No call may be
  * under way; answers and setbacks stay. */

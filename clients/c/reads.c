@@ -60,7 +60,6 @@ bool concordat_balance(struct concordat_ledger *ledger, const char *contract, co
 struct page {
     size_t count;
     struct bytes token; /* of the next one */
-    uint32_t revision;
 };
 
 /* The first member of an iterator. */
@@ -68,7 +67,6 @@ struct pages {
     struct concordat_ledger *ledger;
     /* Asks for the page behind the present one, and keeps it in `arena`. */
     err (*ask)(struct pages *p, struct connection *c, struct page *ret);
-    uint32_t revision;  /* that the request needs */
     struct arena texts; /* of the request */
     struct arena arena;
     struct buf token;
@@ -98,22 +96,16 @@ static bool pages_turn(struct pages *p, struct concordat_error **error)
 {
     struct connection *c = &p->ledger->connection;
     struct page page;
-    for (size_t asked = 0; asked < c->s.profile.node_count; asked++) {
-        arena_reset(&p->arena);
-        if (failed(p->ask(p, c, &page))) {
-            return connection_fail(c, CONNECTION_READS, error);
-        }
-        if (page.revision >= p->revision) {
-            buf_clear(&p->token);
-            buf_put_bytes(&p->token, page.token);
-            p->at = 0;
-            p->count = page.count;
-            p->last = page.token.size == 0;
-            return true;
-        }
-        client_rotate(c->s.client);
+    arena_reset(&p->arena);
+    if (failed(p->ask(p, c, &page))) {
+        return connection_fail(c, CONNECTION_READS, error);
     }
-    return connection_fail_older(error);
+    buf_clear(&p->token);
+    buf_put_bytes(&p->token, page.token);
+    p->at = 0;
+    p->count = page.count;
+    p->last = page.token.size == 0;
+    return true;
 }
 
 /* Whether there is an item at p->at. */
@@ -142,8 +134,7 @@ static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
     rows->request.page_token = buf_bytes(&p->token);
     TRY(rows_fetch_page(connection_session(c), &rows->request, &p->arena, &rows->reply));
     rows->filtered = rows->filtered || rows->reply->filtered;
-    *ret =
-        (struct page){rows->reply->row_count, rows->reply->next_page_token, rows->reply->revision};
+    *ret = (struct page){rows->reply->row_count, rows->reply->next_page_token};
     return err_ok();
 }
 
@@ -165,7 +156,6 @@ struct concordat_rows *concordat_rows_new(struct concordat_ledger *ledger, const
     struct bytes *const places[] = {&q->from_place, &q->through_place, &q->before_place};
     pages_init(&rows->pages, ledger);
     rows->pages.ask = ask_rows;
-    rows->pages.revision = o->descending;
     take_account(contract, table, keys, &rows->pages.texts, &all, error);
     *q = (struct rows_request){.contract = all.contract,
                                .place = all.place,
@@ -175,12 +165,10 @@ struct concordat_rows *concordat_rows_new(struct concordat_ledger *ledger, const
         if (bounds[i] != NULL) {
             place_of(table, (const char *const *const[]){keys, bounds[i]}, &rows->pages.texts,
                      places[i], error);
-            rows->pages.revision = 1;
         }
     }
     for (size_t i = 0; o->where != NULL && o->where[i] != NULL && *error == NULL; i++) {
         struct errtext why;
-        rows->pages.revision = READ_REVISION_WHERE;
         if (failed(conditions_add(q, o->where[i], &rows->pages.texts, &why))) {
             ERROR_MISUSE(error, "where: %s", why.text);
         }
@@ -242,7 +230,7 @@ static err ask_postings(struct pages *p, struct connection *c, struct page *ret)
         TRY(take_amount(from->amount, &s->postings[i].amount, &c->s.why));
         TRY(take_amount(from->balance, &s->postings[i].balance, &c->s.why));
     }
-    *ret = (struct page){r->posting_count, r->next_page_token, r->revision};
+    *ret = (struct page){r->posting_count, r->next_page_token};
     return err_ok();
 }
 
@@ -260,7 +248,6 @@ concordat_statement_new(struct concordat_ledger *ledger, const char *contract, c
     struct concordat_statement *s = mem_new(1, sizeof *s);
     pages_init(&s->pages, ledger);
     s->pages.ask = ask_postings;
-    s->pages.revision = o->to_position > 0 || o->since_ns > 0 || o->until_ns > 0 || o->newest_first;
     s->request = (struct statement_request){.from_position = o->from_position,
                                             .page_size = o->page_size,
                                             .to_position = o->to_position,

@@ -36,7 +36,6 @@ struct concordat_watch {
     enum stream stream;
     enum client_end end;    /* OVER */
     struct errtext why;     /* OVER */
-    size_t older;           /* nodes in a row that have passed over the filter */
     size_t lost;            /* streams since a node last served this watch */
     uint64_t not_before_ns; /* of the next stream */
     bool knows_size;
@@ -99,10 +98,10 @@ static void start(struct concordat_watch *w)
 }
 
 /* Forgets the stream and what it has brought. */
-static bool abandon(struct concordat_watch *w, size_t next_node, struct concordat_error **error)
+static bool abandon(struct concordat_watch *w, struct concordat_error **error)
 {
     w->reply = NULL;
-    if (!connection_renew(&w->connection, next_node, error)) {
+    if (!connection_renew(&w->connection, error)) {
         w->broken = true;
         return false;
     }
@@ -203,7 +202,7 @@ static bool turn(struct concordat_watch *w, uint64_t wait_ns, struct concordat_e
 static bool fail_unread(struct concordat_watch *w, const struct errtext *why,
                         struct concordat_error **error)
 {
-    return abandon(w, 0, error) &&
+    return abandon(w, error) &&
            ERROR_SET(error, CONCORDAT_ERROR, "install the libconcordat of the nodes' release",
                      "what a node sends cannot be read: %s", why->text);
 }
@@ -220,7 +219,7 @@ static bool take_message(struct concordat_watch *w, struct concordat_error **err
     const err e = chunks_watch_decode(&w->chunks, bytes_of(w->inbox.data + sizeof size, size),
                                       &w->arena, &w->reply, &why);
     if (failed(e)) {
-        return err_is(e, ERR_AGAIN) ? abandon(w, 0, error) : fail_unread(w, &why, error);
+        return err_is(e, ERR_AGAIN) ? abandon(w, error) : fail_unread(w, &why, error);
     }
     w->filtered = w->filtered || w->reply->filtered;
     if (w->request.skip_pruned && w->reply->skipped_to > w->place.next) {
@@ -231,12 +230,7 @@ static bool take_message(struct concordat_watch *w, struct concordat_error **err
     buf_consume(&w->inbox, sizeof size + size);
     w->at = 0;
     w->lost = 0;
-    if (w->request.action_count == 0 || w->reply->revision >= READ_REVISION_FILTERS) {
-        w->older = 0;
-        return true;
-    }
-    w->older = (w->older + 1) % w->connection.s.profile.node_count;
-    return abandon(w, w->older, error) && (w->older > 0 || connection_fail_older(error));
+    return true;
 }
 
 static void move_to(struct concordat_watch *w, uint64_t next, struct bytes digest)
@@ -304,7 +298,7 @@ const struct concordat_entry *concordat_watch_next(struct concordat_watch *watch
         return NULL;
     }
     w->entry.record = NULL;
-    if ((w->handed >= w->every && !save(w, error)) || (w->broken && !abandon(w, 0, error))) {
+    if ((w->handed >= w->every && !save(w, error)) || (w->broken && !abandon(w, error))) {
         return NULL;
     }
     const uint64_t until_ns =
@@ -357,7 +351,7 @@ static bool has_event(const struct law *law, struct bytes action)
     return false;
 }
 
-/* Nodes below revision 2 accept a misspelt one, and the checkpoint would move on. */
+/* Gives a misspelt name its own kind of error. */
 static bool check_names(struct concordat_watch *w, const char *contract,
                         struct concordat_error **error)
 {

@@ -31,7 +31,7 @@ struct page {
     uint64_t used; /* the time of last use, for eviction */
 };
 
-/* Accounts for one Balances call; half its limit, to fit the message size of older nodes. */
+/* Accounts for one Balances call; half its limit, to fit a message. */
 struct prefetch {
     struct account accounts[BALANCES_MAX / 2];
     struct bytes keys[BALANCES_MAX / 2];

@@ -57,9 +57,6 @@ def text_of(folder: Folder, values: dict[str, Any]) -> bytes:
     if "site" in blocks:  # that site's proxy serves the residents
         blocks["proxy"] = "".join(f"# {line.replace('# ', '')}"
                                   for line in EXAMPLES["proxy"].splitlines(True))
-    if "protections" in blocks:
-        blocks["server"] += ("\n# Adopted as it ran. See docs/how-to/operate/protect-sign-in.md.\n"
-                             + blocks["protections"] + blocks.get("registrar", ""))
     template = string.Template(TEMPLATE.read_text(encoding="utf-8"))
     return template.substitute(blocks, institution=folder.institution).rstrip().encode() + b"\n"
 
@@ -204,9 +201,8 @@ def adopt(folder: Folder, server: str, instance: str, found: dict[str, Any]) -> 
     has_gateway = "gateway/gateway.yaml" in files
     node, gateway = values_of(folder, "node"), values_of(folder, "gateway") if has_gateway else {}
     values: dict[str, Any] = {
-        "server": server, "instance": instance, "protections": "off", "proxy": "none",
+        "server": server, "instance": instance, "proxy": "none",
         "second_server": "none" if folder.second().has_node() else "",
-        "registrar": "none" if has_gateway and "registrar" not in gateway else "",
         "backups": adopted_backups(folder, found), "mail": values_of(folder, "mail"),
         "staff": {path.parent.name: {"account": path.read_text().strip()}
                   for path in sorted(folder.path.glob("gateway/staff/*/account"))}}

@@ -9,26 +9,22 @@ from typing import Any
 
 from .errors import EXIT_FAILED, Failure, attempt, run
 from .folder import Folder
-from .ledger import KEY_PURPOSES_LEVEL, Ledger
+from .ledger import Ledger
 from .settings import PARTY, Settings, read_parties
 
 RENEW_DAYS = 180  # when the node's alarm begins
 REVOCATION_LEVEL = 2
-# The spellings that all releases know: `deploy/lab up --build` may name an earlier one.
-NEW_CERTIFICATE, NEW_KEY = ("certificate", "new"), ("key", "new")
 PARTIES_MAX = 64  # of one certificate
 REGISTRAR_KEY = "gateway/registrar/officer.key"
 PUBLIC_KEY = "gateway/public.key"
 PUBLIC_JOBS = ("ballots", "check_mandates", "check_documents")
 
 
-def registrar(settings: Settings, folder: Folder, ledger: Ledger) -> str:
-    """The officer's name, or "". Older keys need her also at a level where new ones do not."""
+def registrar(settings: Settings) -> str:
+    """The name of the officer who signs the managers' invitations, or ""."""
     if not settings.url or settings.registrar == "none" or "registrar" in settings.gateway:
         return ""
-    needed = (ledger.level < KEY_PURPOSES_LEVEL or folder.has(REGISTRAR_KEY)
-              or "invitations" in settings.gateway)
-    return settings.registrar or ("desk" if needed else "")
+    return settings.registrar or ("desk" if "invitations" in settings.gateway else "")
 
 
 def public_party(settings: Settings, folder: Folder) -> str:
@@ -60,7 +56,7 @@ def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | 
     if folder.step(f"issue the certificate of {name}"
                    + (f", which reads as {', '.join(parties)}" if parties else "")):
         folder.locate(subfolder).mkdir(0o700, parents=True, exist_ok=True)
-        run(folder.program, *NEW_CERTIFICATE, name, "--institution-dir", folder.ca, "--force",
+        run(folder.program, "certificate", "new", name, "--institution-dir", folder.ca, "--force",
             "--dir", folder.locate(subfolder), *(f"--party={party}" for party in parties or []))
         folder.remember(parties=known | {subfolder: parties or []})
 
@@ -75,7 +71,7 @@ def signing_key(folder: Folder, name: str, party: str) -> None:
         (folder.path / name).parent.mkdir(0o700, parents=True, exist_ok=True)
         environment = {key: value for key, value in os.environ.items()
                        if key != "CONCORDAT_PASSPHRASE_FILE"}  # the gateway has no passphrase
-        run(folder.program, *NEW_KEY, party, "--out", folder.path / name, "--force",
+        run(folder.program, "key", "new", party, "--out", folder.path / name, "--force",
             env=environment)
 
 
@@ -94,7 +90,7 @@ def create(settings: Settings, folder: Folder, ledger: Ledger) -> None:
     if settings.url and backups.directory:
         secret(folder, "gateway/backup.password", "the password of the directory's backups")
         certificate(folder, "node/lists", "doctor", list_owners(settings, folder))
-    if officer := registrar(settings, folder, ledger):
+    if officer := registrar(settings):
         certificate(folder, "gateway/registrar", "registrar", None)
         signing_key(folder, REGISTRAR_KEY, f"ledger.{folder.institution}.{officer}")
     if party := public_party(settings, folder):
@@ -200,7 +196,7 @@ def register(folder: Folder, party: str, key: str, signer: str) -> None:
 
 def register_all(settings: Settings, folder: Folder, ledger: Ledger) -> None:
     institution = folder.institution
-    if officer := registrar(settings, folder, ledger):
+    if officer := registrar(settings):
         party = f"ledger.{institution}.{officer}"
         register(folder, party, REGISTRAR_KEY, institution)
         folder.remember(registrar=party)
@@ -213,7 +209,7 @@ def register_all(settings: Settings, folder: Folder, ledger: Ledger) -> None:
 
 def retire_registrar(settings: Settings, folder: Folder, ledger: Ledger) -> None:
     party = folder.record.get("registrar")
-    if party and not registrar(settings, folder, ledger) and folder.step(
+    if party and not registrar(settings) and folder.step(
             f"revoke the key of {party}"):
         key = folder.path / f"{REGISTRAR_KEY}.pub"
         if key.exists() and key.read_text().strip() in (keys_of(folder, party) or []):

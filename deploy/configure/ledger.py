@@ -9,7 +9,6 @@ from . import document
 from .errors import Failure, attempt, run
 from .folder import Folder, as_json
 
-KEY_PURPOSES_LEVEL = 4
 INVITATION_DAYS = 30
 PROFILES = ("profile.json", "officer.json")
 
@@ -139,12 +138,10 @@ def profile(folder: Folder, ledger: Ledger, urls: dict[str, str], prefix: str) -
             "ca": [prefix + name for name in authorities(folder)]}
 
 
-def own_profiles(folder: Folder, ledger: Ledger, urls: dict[str, str],
-                 protections: bool) -> dict[str, bytes]:
+def own_profiles(folder: Folder, ledger: Ledger, urls: dict[str, str]) -> dict[str, bytes]:
     """The operator's profiles keep their keys and other fields."""
     files = {f"authorities/{name}": pem for name, pem in authorities(folder).items()}
-    defaults = {"invitation_days": INVITATION_DAYS} if (
-        protections and ledger.level >= KEY_PURPOSES_LEVEL) else {}
+    defaults = {"invitation_days": INVITATION_DAYS}
     for name in filter(folder.has, PROFILES):
         old = folder.json(name)
         new = defaults | old | profile(folder, ledger, urls, "authorities/")

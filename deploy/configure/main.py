@@ -271,7 +271,7 @@ class Run:
                    for name in credentials.obsolete(settings, folder)
                    for path in (folder.path / name).iterdir()}
         profiles = {} if folder.is_second else ledgers.own_profiles(
-            folder, renderer.ledger, renderer.urls, settings.protections)
+            folder, renderer.ledger, renderer.urls)
         planned = changes.plan(files | profiles, written | removed, folder.locate)
         guarded = [one for one in planned if one.name in GUARDED and not self.args.force]
         if not written and any(one.old is not None for one in guarded):

@@ -12,9 +12,7 @@ from .settings import Settings
 
 HEADER = "# Written by concordat-configure. Change settings.yaml instead.\n"
 CLIENT_PORT, GATEWAY_PORT, NODE_METRICS_PORT, GATEWAY_METRICS_PORT = 7101, 7180, 9464, 9465
-NODE_PROTECTIONS = {"security_log_per_s": "20", "person_quota_mib": "8"}
-GATEWAY_PROTECTIONS = {"security_log_per_s": "20", "signed_changes": "true", "sign_out_s": "1800",
-                       "require_passkey": "true", "job_failover": "true"}
+RETIRED_GATEWAY_KEYS = ("invitations_only", "signed_changes")  # of release 0.6; ignored
 CERTIFICATE = {"cert": "client.crt", "key": "client.key"}
 
 
@@ -77,9 +75,8 @@ class Renderer:
             values["bootstrap"] = "nodes.txt"
         if settings.backups.ledger:
             values["backups"] = settings.backups.ledger
-        if settings.protections:
-            values |= NODE_PROTECTIONS | {"service_parties": self.public_parties,
-                                          "metrics": self._local(NODE_METRICS_PORT)}
+        values |= {"service_parties": self.public_parties,
+                   "metrics": self._local(NODE_METRICS_PORT)}
         return values
 
     def node(self) -> dict[str, Value]:
@@ -94,7 +91,7 @@ class Renderer:
             "listen": self._local(GATEWAY_PORT)}
         if "certificate" not in settings.gateway:
             values["trusted_proxies"] = ["127.0.0.1"]
-        if credentials.registrar(settings, folder, self.ledger):
+        if credentials.registrar(settings):
             values["registrar"] = "registrar/profile.json"
         if party := credentials.public_party(settings, folder):
             values |= {"public_party": party, "public_party_key": "public.key"}
@@ -109,8 +106,7 @@ class Renderer:
             values["site_root"] = "/"
         if self.further:
             values["site_paths"] = [entry.path for entry in self.further.values()]
-        if settings.protections:
-            values |= GATEWAY_PROTECTIONS | {"metrics": self._local(GATEWAY_METRICS_PORT)}
+        values["metrics"] = self._local(GATEWAY_METRICS_PORT)
         return values
 
     def _has_staff(self) -> bool:
@@ -118,6 +114,8 @@ class Renderer:
 
     def gateway(self) -> dict[str, Value]:
         values = overridden(self.gateway_defaults(), self.settings.gateway)
+        for key in RETIRED_GATEWAY_KEYS:
+            values.pop(key, None)
         tokens = [{"token_file": f"tokens/{name}/token", "certificate": f"tokens/{name}/client.crt",
                    "private_key": f"tokens/{name}/client.key"} for name in self.settings.tokens]
         if tokens and not isinstance(values.get("tokens", []), list):
@@ -197,7 +195,7 @@ class Renderer:
         settings, folder, gateway = self.settings, self.folder, self.gateway()
         files = {"gateway/gateway.yaml": yaml_file(gateway),
                  "gateway/profile.json": self._profile(""), **self._authorities("gateway/")}
-        if officer := credentials.registrar(settings, folder, self.ledger):
+        if officer := credentials.registrar(settings):
             files["gateway/registrar/profile.json"] = self._profile(
                 "../", **CERTIFICATE, officers={f"{folder.institution}.{officer}": "officer.key"})
         if self._has_staff():

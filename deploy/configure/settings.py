@@ -7,8 +7,9 @@ from . import document
 from .document import Section
 from .errors import EXIT_USAGE, Failure
 
-KEYS = ("server second_server instance site protections url other_gateways registrar node "
+KEYS = ("server second_server instance site url other_gateways registrar node "
         "second_node gateway proxy staff tokens mail backups").split()
+RETIRED_KEYS = ["protections"]  # of release 0.6; ignored
 FIRST_NODE_KEYS = ("node", "listen_client", "listen_peer")  # a second node does not inherit them
 SERVER = r"\w[\w.@:/\[\]-]*"
 A_SERVER = "an SSH destination such as root@ledger.ville.example, local or none"
@@ -46,10 +47,9 @@ class Settings:
     second_server: str  # "": there is no second node
     instance: str
     site: str  # the folder of the ledger at /, relative to this one; "": a host name of its own
-    protections: bool
     url: str  # "": there is no gateway
     other_gateways: dict[str, str]
-    registrar: str  # "": as the feature level needs
+    registrar: str  # "": `desk`, if the gateway has `invitations`
     node: Section
     gateway: Section
     proxy: Section | None
@@ -148,7 +148,7 @@ def read(path: Path) -> Settings:
 
 
 def interpret(top: Section) -> Settings:
-    top.allow(KEYS)
+    top.allow(KEYS + RETIRED_KEYS)
     instance = top.text("instance", "[a-z][a-z0-9-]{0,12}", "at most 13 lower-case letters", "")
     others = top.section("other_gateways")
     settings = Settings(
@@ -156,7 +156,6 @@ def interpret(top: Section) -> Settings:
         server=top.text("server", SERVER, A_SERVER),
         second_server=top.text("second_server", SERVER, A_SERVER, ""),
         site=top.text("site", ".+", "the first ledger's folder, such as ../founding", ""),
-        protections=top.flag("protections", True),
         url=top.text("url", URL, A_URL, "").rstrip("/"),
         other_gateways={name: others.text(name, URL, A_URL).rstrip("/") for name in others},
         registrar=top.text("registrar", NAME, "an officer's name such as desk, or none", ""),

@@ -1,12 +1,14 @@
 """Assigns nodes to institutions, and creates the keys, the genesis and the client profiles."""
-import json
+import hashlib
 import os
+import shlex
 import shutil
 from argparse import Namespace
+from pathlib import Path
 from typing import Any
 
 from .ports import free_ports
-from .programs import Failure, knows_levels, run
+from .programs import Failure, run
 from .state import Lab, write_json
 
 INSTITUTIONS = ["ville", "energie", "social", "reseau", "habitat", "commune", "region"]
@@ -46,22 +48,17 @@ def lay_out(lab: Lab, args: Namespace) -> None:
     lab.save()
 
 
-def reads_all(args: Namespace) -> bool:
-    """Whether all parties belong to one institution, so that one profile can read their data."""
-    return bool(args.level > 1 and not args.apart)
-
-
 def home_of(lab: Lab, party: str, args: Namespace) -> str:
     """The institution that registers a party. The first host replaces a non-hosting member."""
     hosts = lab.hosts()
-    return PARTIES[party] if PARTIES[party] in hosts and not reads_all(args) else hosts[0]
+    return PARTIES[party] if PARTIES[party] in hosts and args.apart else hosts[0]
 
 
 def party_options(lab: Lab, name: str, args: Namespace) -> list[str]:
-    """Under strict reads, a host's certificate names its parties and the managers."""
-    if not args.strict_reads or name not in lab.hosts():
+    """A host's certificate names its parties and the managers."""
+    if name not in lab.hosts():
         return []
-    own = [party for party in PARTIES if home_of(lab, party, args) == name or reads_all(args)]
+    own = [party for party in PARTIES if home_of(lab, party, args) == name or not args.apart]
     return [f"--party={party}" for party in own + args.manager]
 
 
@@ -93,7 +90,7 @@ def make_keys(lab: Lab, origin: str, args: Namespace) -> None:
     os.makedirs(lab.path("parties"), mode=0o700)
     for party in PARTIES:
         run([cli, "key", "new", party, "--out", lab.path("parties", party + ".key")])
-    if reads_all(args):
+    if not args.apart:
         make_officer(lab, lab.hosts()[0], args)
 
 
@@ -116,19 +113,17 @@ def make_genesis(lab: Lab, origin: str, args: Namespace) -> str:
         "parties": [
             {"name": p, "institution": home_of(lab, p, args), "keys": [f"parties/{p}.key.pub"]}
             for p in sorted(PARTIES)],
+        "draft": args.draft,
     }
-    if knows_levels(cli):
-        spec["level"] = args.level
-        spec["draft"] = args.draft
-    if args.strict_reads:
-        spec["strict_reads"] = True
     write_json(lab.path("genesis.json"), spec)
-    out = run([cli, "genesis", "new", "--from", lab.path("genesis.json"),
-               "--out", lab.path("genesis.bin"), "--json"])
+    run([cli, "genesis", "new", "--from", lab.path("genesis.json"),
+         "--out", lab.path("genesis.bin")])
     for name in lab.institutions():
         run([cli, "genesis", "sign", lab.path("genesis.bin"), "--institution", name,
              "--key", lab.path(name, "keys", "governance.key"), "--sig", lab.path("genesis.sig")])
-    return str(json.loads(out)["ledger_id"])
+    if rewrite := os.environ.get("CONCORDAT_LAB_GENESIS"):  # see tests/lib/earlier_genesis.py
+        run([*shlex.split(rewrite), lab.folder])
+    return hashlib.sha256(Path(lab.path("genesis.bin")).read_bytes()).hexdigest()
 
 
 def profile_node(lab: Lab, name: str, args: Namespace) -> dict[str, str]:

@@ -1,6 +1,5 @@
-"""Finds and runs the programs of a build, which may be that of an earlier release."""
+"""Finds and runs the programs of a build."""
 import os
-import re
 import shutil
 import subprocess
 from collections.abc import Sequence
@@ -25,17 +24,3 @@ def binary(build: str, name: str) -> str:
         if path and os.access(path, os.X_OK):
             return os.path.abspath(path)
     raise Failure(f"{name} is not built in {build}; run `meson setup {build} && ninja -C {build}`")
-
-
-def knows_levels(cli: str) -> bool:
-    """The first release does not: it founds at level 1, and refuses a description that says so."""
-    return "--level" in run([cli, "genesis", "new", "--help"])
-
-
-def default_level(cli: str) -> int:
-    """The level at which this command founds a ledger unless it is told otherwise."""
-    options = run([cli, "genesis", "new", "--help"])
-    stated = re.search(r"--level N\s.*?default:?\s+(\d+)", options, re.S)
-    if "--level" in options and not stated:
-        raise Failure("`concordat genesis new --help` names no default level; pass --level")
-    return int(stated.group(1)) if stated else 1

@@ -36,14 +36,12 @@ def gateway_settings(lab: Lab, name: str, args: Namespace) -> dict[str, str]:
         # The variable is that of tests/runner/on_date.py.
         "desk": json.dumps(os.environ.get("CONCORDAT_LAB_DESK", lab.facts["concordat"]),
                            ensure_ascii=False),
+        "directory": "directory", "require_passkey": "false",  # browsers offer none to 127.0.0.1
         "managers": json.dumps(["pmo.roquefort", "enedis", *args.manager]),
         "tokens": f"[{{token_file: ../../gateway.token, certificate: {client}.crt, "
                   f"private_key: {client}.key}}]"}
-    if "directory:" in run([lab.facts["concordat-gateway"], "--example-config"]):
-        settings["directory"] = "directory"  # --build may name an earlier release
     if args.invitations:
-        settings.update(invitations=json.dumps(args.invitations),
-                        invitations_only=json.dumps(bool(args.invitation_days)))
+        settings["invitations"] = json.dumps(args.invitations)
     return settings | pairs(args.set_gateway)
 
 
@@ -52,7 +50,7 @@ def make_settings(lab: Lab, name: str, args: Namespace) -> dict[str, dict[str, A
     own = lab.node(name)
     urls = {node["name"]: node["gateway"] for node in read_json(lab.profile)["nodes"]
             if "gateway" in node}
-    top = {"server": "none", "backups": "none", "protections": str(args.protections)}
+    top = {"server": "none", "backups": "none"}
     node = {"data": "../data", "genesis": "../../genesis.bin",
             "genesis_signatures": "../../genesis.sig", "listen_client": own["client"],
             "listen_peer": own["peer"], "election_timeout_ms": args.election_ms,
@@ -60,9 +58,8 @@ def make_settings(lab: Lab, name: str, args: Namespace) -> dict[str, dict[str, A
             "metrics": own.get("metrics", "~"), **node_pairs(args.set)}
     if name not in urls:
         return {"": top, "node": node}
-    has_registrar = args.invitations or not args.invitation_days
-    top.update(url=urls.pop(name), registrar="officer" if has_registrar else "none")
-    if has_registrar:  # the genesis has this officer, so nothing needs registering
+    top.update(url=urls.pop(name), registrar="officer" if args.invitations else "none")
+    if args.invitations:  # the genesis has this officer, so nothing needs registering
         os.makedirs(lab.path(name, "gateway", "registrar"), mode=0o700)
         for ending in ("", ".pub"):
             shutil.copy(lab.path(name, "keys", f"officer-officer.key{ending}"),

@@ -230,13 +230,22 @@ static err refuse_unknown(const struct config_value *key)
     return FAIL_AT(key, "unknown key '%.60s'; known keys: %s", key->name, known);
 }
 
+static bool is_retired(const struct config_schema *s, const char *name)
+{
+    const char *const *key = s->retired;
+    while (key != NULL && *key != NULL && strcmp(*key, name) != 0) {
+        key++;
+    }
+    return key != NULL && *key != NULL;
+}
+
 static err load_pair(struct loader *l, const yaml_node_pair_t *pair, void *target)
 {
     struct config_value key = value_at(l, pair->key, "key");
     TRY(config_value_text(&key, &key.name));
     const size_t i = find_key(l->schema, key.name);
     if (i == l->schema->key_count) {
-        return refuse_unknown(&key);
+        return is_retired(l->schema, key.name) ? err_ok() : refuse_unknown(&key);
     }
     if (l->seen[i] != NULL) {
         return strcmp(l->seen[i], key.name) == 0

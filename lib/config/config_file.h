@@ -45,6 +45,7 @@ struct config_schema {
     size_t key_count; /* at most 64 */
     const struct config_alias *aliases;
     size_t alias_count;
+    const char *const *retired; /* keys of earlier releases, which are ignored; ends with NULL */
     const void *defaults;
     config_setter *custom;
     /* The node's dialect: scalars only, in one or more YAML documents. Errors name the key last,

@@ -71,8 +71,8 @@
     X(session_s, U32, OPTIONAL, 1, 86400, "", "lifetime of a person's session in seconds")         \
     X(person_quota_mib, U32, OPTIONAL, 0, 1 << 20, "",                                             \
       "MiB of requests that one person may have recorded in a day, with 256 rejected events for "  \
-      "each MiB; it also refuses persons' requests to the contract `ledger`. Set it on all "       \
-      "nodes; 0 disables both")                                                                    \
+      "each MiB; it also refuses persons' requests to the contract `ledger`. Use one value on "    \
+      "all nodes; 0 disables both")                                                                \
     X(service_parties, TEXT, OPTIONAL, 0, 0, "ville.box, energie.box",                             \
       "parties that are programs, such as each gateway's `public_party`, separated by commas. "    \
       "They have no quota, and only their failed sign-ins are logged; if left out, none")          \

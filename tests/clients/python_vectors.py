@@ -248,17 +248,6 @@ class Alone(Case):
         self.assertEqual(nodes.merge([d, b, a], rows), [a, c, d])
         self.assertEqual(nodes.merge([Node("a", "tunnel:1")], rows), [Node("a", "tunnel:1")])
 
-    def test_an_older_node_is_not_believed_about_filters(self):
-        for name, plain, newer in (("Query/Rows", {"place": "t"}, {"descending": True}),
-                                   ("Query/Statement", {"from_position": 1}, {"to_position": 2}),
-                                   ("Ledger/Watch", {"contract": "c", "chunks": True},
-                                    {"actions": ["a"]})):
-            method, node = wire.METHODS[name], Node("a", "h:1")
-            nodes.check_revision(node, method.request(**plain), method.reply())
-            nodes.check_revision(node, method.request(**newer), method.reply(revision=1))
-            with self.assertRaises(nodes.Failure):
-                nodes.check_revision(node, method.request(**newer), method.reply())
-
     def test_chunks_that_do_not_fit_are_never_joined(self):
         reply = wire.METHODS["Ledger/Watch"].reply
 

@@ -1,5 +1,5 @@
 """Line breaks, indentation and misleading comments in a contract change neither its bank files nor
-its roles or webhook events, also where an older node's schema lacks the names."""
+its roles or webhook events."""
 import datetime
 import json
 import re
@@ -12,7 +12,7 @@ import harness
 import python_package
 import typescript_package
 from bank_desk import OWN, SOLAR, SUPPLIER, Desk
-from harness import check, equal
+from harness import equal
 
 PLAIN, REFORMATTED = "solar.plain", "solar.other"
 ROLES = {"organiser": OWN, "grid": "enedis", "supplier": SUPPLIER, "tax_office": "tax.office"}
@@ -22,8 +22,7 @@ PRINT_ROLES = """
 import { Ledger } from "concordat";
 const ledger = await Ledger.open(process.argv[1]);
 const schema = await ledger.schema(process.argv[2]);
-const older = { ...schema, names: undefined };
-console.log(JSON.stringify([await ledger.roles(schema), await ledger.roles(older)]));
+console.log(JSON.stringify(await ledger.roles(schema)));
 ledger.close();
 """
 
@@ -50,7 +49,7 @@ def bank_export(bench, contract):
         "used": [{"meter": "bakery", "energy": "3100 kWh"}]}))
     desk.submit(OWN, ("close", {"period": str(month)}))
     # Only its role makes the tax office known.
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
                     "--except", "tax.office")
     exported = json.loads(done.stdout)
     files = []
@@ -67,13 +66,12 @@ def roles(bench, contract):
     printed = subprocess.check_output(
         ["node", "--input-type=module", "-e", PRINT_ROLES, bench.lab.profile, contract],
         cwd=typescript_package.installed(bench.build), timeout=180)
-    equal(json.loads(printed), [ROLES, ROLES], f"{contract}: roles from schema and source")
+    equal(json.loads(printed), ROLES, f"{contract}: roles")
 
 
 def webhook_events(bench, contract):
     from concordat import BadArgument, Ledger
     from concordat.bridge_webhook import Sender
-    from concordat.older_nodes import emitted_events
 
     def accepts(event):
         config = SimpleNamespace(contract=contract, state=bench.folder)
@@ -85,16 +83,12 @@ def webhook_events(bench, contract):
 
     with Ledger(bench.lab.profile) as ledger:
         equal(list(filter(accepts, [*EMITTED, "ghost"])), EMITTED, f"{contract}: webhook events")
-        schema = ledger.schema(contract)
-        check(schema.HasField("names"), "they came from the schema")
-        schema.ClearField("names")
-        equal(emitted_events(ledger, schema), EMITTED, "the source gives the same")
 
 
 def main(bench, _args):
     sys.path.insert(0, python_package.installed(bench.build))
     bench.up(3)
-    source = Path(harness.ROOT, "contracts", "solar.rules").read_text().partition("\ntest ")[0]
+    source = Path(harness.ROOT, "contracts/released/0.6/solar.rules").read_text()
     for contract, text in (PLAIN, source), (REFORMATTED, reformat(source)):
         path = Path(bench.folder, f"{contract}.rules")
         path.write_text(text.replace(SOLAR, contract))

@@ -136,7 +136,7 @@ class Consortium:
     def json(self, *words, **options):
         return json.loads(self.run(*words, "--json", **options))
 
-    def found(self, names, level, finish_options=lambda name: [], keys_options=lambda name: [],
+    def found(self, names, finish_options=lambda name: [], keys_options=lambda name: [],
               addresses=lambda name: new_addresses(),
               contracts=(f"{harness.ROOT}/contracts/transfer.rules",)):
         for name in names:
@@ -150,7 +150,7 @@ class Consortium:
                      *keys_options(name))
             self.institutions.append(Institution(name, folder, folder / "institution", node))
         self.run("founding", "join", *[f"{name}/{name}-founder.json" for name in names],
-                 "--zone", "Europe/Paris", "--level", level,
+                 "--zone", "Europe/Paris",
                  *(f"--contract={path}" for path in contracts))
         for name in names:
             self.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")

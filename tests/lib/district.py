@@ -42,8 +42,9 @@ def typed(value):
 class District(Town):
     cosigned = True  # wait until a request can have a receipt, which takes up to a second
 
-    def __init__(self, bench, *options, nodes=3, election_ms=3000):
+    def __init__(self, bench, *options, nodes=3, election_ms=3000, strict=False):
         # pylint: disable=super-init-not-called
+        bench.strict_reads = bench.strict_reads or strict
         bench.up(nodes, election_ms, ["--metrics", *options])
         self.bench, self.votes, self.keys = bench, 0, {}
         self.schema = read_calls.Schema(bench.folder)

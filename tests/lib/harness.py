@@ -22,8 +22,10 @@ sys.path.append(ROOT)  # for the stories in apps/ and deploy/
 os.environ["LC_ALL"] = "C.UTF-8"  # checks look for English words
 sys.dont_write_bytecode = True
 
+import earlier_genesis  # noqa: E402
 from deploy import labs as lab_module  # noqa: E402
 
+CURRENT_LEVEL = earlier_genesis.CURRENT_LEVEL
 FOUNDED_AT = {}  # the folder of a test: the level at which its ledger was founded
 CLOCK_TOLERANCE_S = 2  # beyond it, nodes raise an alarm
 
@@ -124,7 +126,7 @@ class Bench:
         self.lab = lab_module.Lab(os.path.join(folder, "lab"))
         self.cli = lab_module.binary(build, "concordat")
         self.expected = None  # words in a log that the test itself has caused
-        self.level = lab_module.default_level(self.cli)  # at which ledgers are founded
+        self.level = CURRENT_LEVEL  # at which ledgers are founded
         self.strict_reads = False
         self.auditor_profile = None
 
@@ -132,21 +134,29 @@ class Bench:
            **keys):
         """parties: those that the test will register; the clients' certificates name them.
         hosts: the only institutions with nodes; of two, each has two, as in ville and ville2."""
-        options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
+        options = [*options, *(["--apart"] if apart else [])]
         if hosts:
             options.append(f"--hosts={','.join(hosts)}")
-        if self.level > lab_module.default_level(self.cli):
+        strict, earlier = self.strict_reads and self.level >= 3, {}
+        if self.level > CURRENT_LEVEL:
             options.append("--draft")
-        if self.strict_reads and self.level >= 3:
-            options += ["--strict-reads", *(f"--manager={party}" for party in parties)]
+        elif self.level < CURRENT_LEVEL or not strict or self.is_released:
+            earlier = earlier_genesis.environment(self.level, strict)
+        if strict:
+            options += [f"--manager={party}" for party in parties]
         command = [os.path.join(ROOT, "deploy", "lab"), "up", "--nodes", str(nodes), "--build",
                    self.build, "--dir", self.lab.folder, "--election-ms", str(election_ms), *options,
                    *[f"--set={key}={value}" for key, value in keys.items()]]
-        done = subprocess.run(command, text=True, capture_output=True)
+        done = subprocess.run(command, text=True, capture_output=True, env=os.environ | earlier)
         if done.returncode != 0:
             raise AssertionError(f"lab up: {done.stdout}{done.stderr}")
         FOUNDED_AT[self.folder] = self.level
         self.lab.load()
+
+    @property
+    def is_released(self):
+        """Whether the programs are those of tests/compat/released."""
+        return os.path.exists(os.path.join(self.build, "..", "built"))
 
     def further_ledger(self, name):
         """The bench of another lab, in a subfolder. It is stopped and checked with this one."""
@@ -399,11 +409,11 @@ class Bench:
 
 
 def contract_for(folder, effective="2022-10-01", zone="Europe/Berlin", level=None):
-    """solar.rules as shipped, in force since that day in that zone, without its examples.
+    """The released solar.rules, in force since that day in that zone, without its examples.
 
     At level 1, by default that of the test's lab, it is the text of the first release."""
-    home = ("contracts/released/0.1",) if (level or FOUNDED_AT.get(folder)) == 1 else ("contracts",)
-    with open(os.path.join(ROOT, *home, "solar.rules"), encoding="utf-8") as f:
+    release = "0.1" if (level or FOUNDED_AT.get(folder)) == 1 else "0.6"
+    with open(os.path.join(ROOT, "contracts/released", release, "solar.rules"), encoding="utf-8") as f:
         text = f.read().partition("\ntest \"")[0]
     text = re.sub(r"version \d+ effective .*", f"version 1 effective {effective}", text, count=1)
     text = text.replace("from 2026-07-01", f"from {effective}").replace("Europe/Paris", zone)
@@ -429,7 +439,7 @@ def main(test, strict_reads=True, **defaults):
                                                           os.path.join(ROOT, "build")))
     parser.add_argument("--keep", action="store_true", help="leave the folder of the test")
     parser.add_argument("--level", type=int, default=defaults.pop("level", None),
-                        help="found ledgers at this level (default: that of `concordat found`)")
+                        help="run ledgers that were founded at this level (default: the current)")
     for name, value in defaults.items():
         name = name.replace("_", "-")
         if isinstance(value, bool):

@@ -112,7 +112,7 @@ def create(place, relay: Relay):
     """With the released build. Returns what the later ones must find."""
     ledger = place.ledger
     contracts = [place.source / f"contracts/{name}.rules" for name in ("solar", "directory")]
-    ledger.found(NAMES, place.bench.level, addresses=addresses, contracts=contracts,
+    ledger.found(NAMES, addresses=addresses, contracts=contracts,
                  keys_options=lambda name: ["--party", GRID, "--party", "supplier.surplus"]
                  if name == "ville" else [])
     for institution in ledger.institutions:

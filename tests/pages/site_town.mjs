@@ -54,7 +54,7 @@ export class Town {
 
   async up() {
     const further = [this.care, this.energy];
-    for (const { lab, name } of further) await lab.up(["--strict-reads", ...LAB_OPTIONS, `--hosts=${HOSTS[name]}`]);
+    for (const { lab, name } of further) await lab.up([...LAB_OPTIONS, `--hosts=${HOSTS[name]}`]);
     const paths = further.map(({ lab, path }) => `--path=${path}=${lab.path()}`);
     await execute(join(ROOT, "deploy/lab"), ["site", "--dir", this.stage.path(), "--institution=ville", ...paths]);
     for (const ledger of this.ledgers) await ledger.lab.once("furnished", () => furnish(ledger));

@@ -237,7 +237,7 @@ export async function play(test, how = {}) {
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {
-    await stage.up(strictReads ? ["--strict-reads", ...lab] : lab, start);
+    await stage.up(lab, start);
     await test(stage);
     stage.check();
   } catch (error) {

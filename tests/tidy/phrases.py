@@ -8,8 +8,6 @@ from collections.abc import Callable
 
 EXEMPT = (
     "tests/", "bench/", "docs/", "clients/typescript/test/",
-    # Fallbacks for older nodes, one file for each language.
-    "clients/python/concordat/older_nodes.py", "clients/typescript/src/older-nodes.ts",
     # Readers of text that other programs write.
     "apps/energy/meter/", "apps/formats/bank/columns.c", "storage/kv_rocks.c",
     # Readers of messages that the ledger records, and that feature levels therefore freeze.

@@ -40,7 +40,7 @@ CLEAN = {
     "docs/glossary.md": "mend: fix\n",
     "docs/W.md": "Amend `mend\nit`. This is level 2.\n\n  ```\n\n  anew\n  ```\n\n    astray\n",
     "server/z.c": 'int z = strcmp(a, "b") == 0 ? f("no such row") : 0;\n',
-    "clients/typescript/src/older-nodes.ts": 'message.includes("has no field");\n',
+    "clients/typescript/test/a.ts": 'message.includes("has no field");\n',
 }
 FAULTS = {
     "upward include": ("lib/base/x.c", '#include "ledger/z.h"\n#include "base/x.h"\n', "only point down"),

@@ -68,10 +68,6 @@ static int ask_and_print(struct session *s, const char *method)
     struct bytes answer;
     struct clocks_reply *r = NULL;
     err e = session_ask(s, method, &answer);
-    if (failed(e) && s->refusal.unimplemented) {
-        e = err_fail(&s->why, ERR_UNSUPPORTED,
-                     "the node's release is too old for this command; upgrade it, or use --node");
-    }
     if (!failed(e)) {
         e = clocks_reply_decode(answer, &s->arena, &r, &s->why);
     }

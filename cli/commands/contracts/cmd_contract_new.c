@@ -8,10 +8,10 @@
 #include "cli/common/policy_file.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/governance/contract_fit.h"
 #include "cli/governance/optional_contracts.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
-#include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "crypto/keyfile.h"
 
@@ -247,16 +247,6 @@ static err find_history(struct session *s, struct contract_template *file,
     return err_ok();
 }
 
-static err render_first(void *ctx, const struct contract_template *candidate,
-                        const struct template_settings *settings, struct template_source *ret,
-                        struct errtext *reterr)
-{
-    struct template_output output;
-    TRY(template_render(candidate, settings, 1, &output, reterr));
-    *ret = output.source;
-    return err_ok();
-}
-
 /* Writes the first version, or those that continue `base`. */
 static err write_versions(const struct given *g, struct session *s, struct template_input *in,
                           const struct upgrade_base *base, struct errtext *reterr)
@@ -271,36 +261,24 @@ static err write_versions(const struct given *g, struct session *s, struct templ
     return write_steps(g, s, in, plan.first, base->text, reterr);
 }
 
-/* With a ledger, from the newest version of the template that it would take. */
-static err choose_and_write(const struct given *g, struct session *s, struct template_input *in,
-                            struct upgrade_base *base, struct errtext *reterr)
+/* With a ledger, writes only what that ledger would take. */
+static err write_if_fitting(const struct given *g, struct session *s, struct template_input *in,
+                            const struct upgrade_base *base, struct errtext *reterr)
 {
-    const struct contract_template wanted = in->from;
-    const struct version_request request = {
-        &wanted, &in->settings, base == NULL ? render_first : template_render_upgrade, base};
-    struct version_choice choice;
     struct fit_target target = {.registry = in->registry, .draft = true};
+    struct template_output first = {.merged_signers = NULL};
     if (s == NULL) {
         return write_versions(g, s, in, base, reterr);
     }
     TRY(fit_target_fetch(s, &in->arena, &target));
-    err e = blame_input(g, version_choose(&target, &request, &choice, reterr), reterr);
-    if (!failed(e) && choice.replaced) {
-        const char *contract = choice.rendered.name;
-        version_choice_warn(
-            &choice, contract,
-            fit_upgrade_command(wanted.source.name, bytes_text(contract), &in->arena));
-        in->from = choice.earlier;
-        in->settings = choice.settings;
-        in->notice = choice.notice;
-    } else if (!failed(e)) {
-        const char *out = given_value(g, "out");
-        version_choice_warn(&choice, out, fit_deploy_command(&target, out, &in->arena));
+    const err e = base == NULL ? template_render(&in->from, &in->settings, 1, &first, reterr)
+                               : template_render_upgrade(base, &in->from, &in->settings,
+                                                         &first.source, reterr);
+    TRY(blame_input(g, e, reterr));
+    if (first.source.text.size > 0) {
+        TRY(contract_fit_require(&target, &first.source, "this command again", &in->arena));
     }
-    e = failed(e) ? e : write_versions(g, s, in, base, reterr);
-    in->from = wanted;
-    template_close(&choice.earlier);
-    return e;
+    return write_versions(g, s, in, base, reterr);
 }
 
 static err render_upgrade(const struct given *g, struct session *s, struct template_input *in,
@@ -317,7 +295,7 @@ static err render_upgrade(const struct given *g, struct session *s, struct templ
     if (!failed(e)) {
         base.version = rules_program_facts(file.program)->version;
         base.text = previous.text;
-        e = choose_and_write(g, s, in, &base, reterr);
+        e = write_if_fitting(g, s, in, &base, reterr);
     }
     template_close(&file);
     return e;
@@ -332,7 +310,7 @@ static int run_with(const struct given *g, struct session *s, struct errtext *wh
     } else if (!failed(e) && given_has(g, "replaces")) {
         e = render_upgrade(g, s, &in, why);
     } else if (!failed(e)) {
-        e = choose_and_write(g, s, &in, NULL, why);
+        e = write_if_fitting(g, s, &in, NULL, why);
     }
     template_input_close(&in);
     return failed(e) ? complain_err(e, why) : EXIT_DONE;

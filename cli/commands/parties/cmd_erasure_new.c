@@ -3,7 +3,7 @@
 
 #include "cli/commands/governance/propose.h"
 #include "cli/commands/parties/erase.h"
-#include "ledger/state/level.h"
+#include "cli/common/current_level.h"
 #include "rules/rules.h"
 
 static const struct option ERASE_OPTIONS[] = {
@@ -12,20 +12,13 @@ static const struct option ERASE_OPTIONS[] = {
 static err erase_args(struct session *s, const struct erase_list *list, const char **ret_action,
                       struct buf *args)
 {
-    uint32_t level = 0;
     if (list->count == 1) {
         rules_args_put_int(args, "position", (int64_t)list->positions[0]);
         *ret_action = "erase";
         return err_ok();
     }
     if (!given_has(s->given, "out")) {
-        TRY(session_level(s, &level));
-    }
-    if (level > 0 && level < LEVEL_3) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "a list needs feature level 3, and the ledger is at level %u: erase one "
-                        "position at a time, or see `concordat upgrade`",
-                        level);
+        TRY(level_require_current(s));
     }
     struct buf text;
     buf_init_in(&text, &s->arena, ARGS_BYTES_MAX);

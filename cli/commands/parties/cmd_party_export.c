@@ -384,7 +384,6 @@ static err write_export(struct exporting *x, const char *path)
     if (access(path, F_OK) == 0) {
         return err_fail(&s->why, ERR_INVALID, "%s exists; remove it or give another --out", path);
     }
-    TRY(personal_find_node(s));
     TRY(session_level(s, &level));
     TRY(put_identity(x));
     TRY(put_records(x));

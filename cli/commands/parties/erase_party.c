@@ -7,8 +7,8 @@
 #include "base/hex.h"
 #include "cli/commands/parties/erase.h"
 #include "cli/commands/records/personal_data.h"
+#include "cli/common/current_level.h"
 #include "input/json_access.h"
-#include "ledger/state/level.h"
 #include "rules/model/num.h"
 
 enum group_id { PROPOSED, JOINT, LATER, SHARED, KEPT, PERMANENT, ERASED, UNRELATED, GROUP_COUNT };
@@ -158,20 +158,17 @@ static enum group_id group_of(const json_t *request, bool erase_shared)
 static err choose(struct erasure_plan *p, struct erase_list *list)
 {
     const struct given *g = p->s->given;
-    uint32_t level = 0;
     TRY(read_export(p));
     for (size_t i = 0; given_each(g, "keep", i) != NULL; i++) {
         TRY(mark_kept(p, given_each(g, "keep", i)));
     }
-    TRY(session_level(p->s, &level));
-    TRY(personal_find_node(p->s));
+    TRY(level_require_current(p->s));
     TRY(personal_classify(p->s, p->party, true, p->requests));
-    const size_t count_max = level < LEVEL_3 ? 1 : ERASURES_A_LIST_MAX;
     list->count = 0;
     JSON_EACH (request, p->requests) {
         const json_int_t position = json_get_int(request, "position");
         enum group_id group = group_of(request, given_has(g, "shared"));
-        if (group == PROPOSED && list->count == count_max) {
+        if (group == PROPOSED && list->count == ERASURES_A_LIST_MAX) {
             group = LATER;
         }
         report(p, group, request);

@@ -45,7 +45,6 @@ struct trial {
     size_t total_count;
     uint64_t height;
     bool filtered;
-    bool unmarked; /* a node of an older release, which does not say what it hides */
 };
 
 /* One quantum, from an amount and its count of quanta: "-0.75 h" and -3 give 25/100. A zero amount
@@ -114,7 +113,6 @@ static err trial_page(struct trial *t, bool *ret_more)
         }
     }
     t->filtered = t->filtered || r->filtered;
-    t->unmarked = t->unmarked || r->revision < READ_REVISION_FILTERED;
     t->height = r->at.height;
     *ret_more = session_next_page(s, r->next_page_token);
     return err_ok();
@@ -165,10 +163,6 @@ static bool show_totals(const struct trial *t)
     if (t->filtered) {
         session_note_filtered("some account families are left out; an officer reads all of them at "
                               "the node of its own institution");
-    } else if (t->unmarked && !balanced) {
-        (void)complain(EXIT_DONE,
-                       "this node runs an older release, which leaves out hidden "
-                       "families without notice; check as an officer of its institution");
     }
     return balanced;
 }

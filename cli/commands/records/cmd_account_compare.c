@@ -9,12 +9,9 @@
 
 static const struct option OPTIONS[] = {LOCAL_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
-static err ask(struct reading *reading, const struct balances_request *q,
-               struct balances_reply **ret)
+static err ask(struct session *s, const struct balances_request *q, struct balances_reply **ret)
 {
-    struct session *s = reading->s;
     struct bytes answer;
-    TRY(reading_find_node(reading));
     balances_request_encode(q, &s->request);
     TRY(session_ask(s, METHOD_BALANCES, &answer));
     TRY(balances_reply_decode(answer, &s->arena, ret, &s->why));
@@ -27,10 +24,10 @@ static err ask(struct reading *reading, const struct balances_request *q,
  * officer sees everything. */
 static err fetch(struct session *s, struct balances_request *q, struct balances_reply **ret)
 {
-    err e = ask(&(struct reading){.s = s, .revision = READ_REVISION_FILTERS}, q, ret);
+    err e = ask(s, q, ret);
     if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
         q->partial = true;
-        e = ask(&(struct reading){.s = s, .revision = READ_REVISION_FILTERS}, q, ret);
+        e = ask(s, q, ret);
     }
     return e;
 }

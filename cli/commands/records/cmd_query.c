@@ -13,6 +13,7 @@
 #include "cli/common/query_options.h"
 #include "cli/common/replacement.h"
 #include "cli/common/show.h"
+#include "cli/governance/govern.h"
 #include "clients/core/conditions.h"
 #include "rules/model/place.h"
 
@@ -49,13 +50,8 @@ static int run_balance(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    const bool exact = reading_is_exact(q.account.place, q.account.key_count);
-    err e = reading_find_node(
-        &(struct reading){.s = &s, .revision = exact ? READ_REVISION_FILTERS : 0});
-    if (!failed(e)) {
-        balance_request_encode(&q, &s.request);
-        e = session_ask(&s, METHOD_BALANCE, &answer);
-    }
+    balance_request_encode(&q, &s.request);
+    err e = session_ask(&s, METHOD_BALANCE, &answer);
     if (!failed(e)) {
         e = balance_reply_decode(answer, &s.arena, &r, &s.why);
     }
@@ -140,9 +136,9 @@ static err bound_given(struct session *s, const char *option, const struct rows_
     return err_ok();
 }
 
-static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *limit, bool *found)
+static err rows_page(struct session *s, struct rows_request *q, uint64_t *limit, bool *found,
+                     bool *filtered)
 {
-    struct session *s = reading->s;
     struct bytes answer;
     struct rows_reply *r;
     q->page_size = *limit < PAGE_SIZE_MAX ? (uint32_t)*limit : PAGE_SIZE_MAX;
@@ -150,12 +146,8 @@ static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *
     rows_request_encode(q, &s->request);
     TRY(session_ask(s, METHOD_ROWS, &answer));
     TRY(rows_reply_decode(answer, &s->arena, &r, &s->why));
-    if (r->revision < reading->revision) {
-        return reading_pass_node(reading);
-    }
-    reading->passed = 0;
-    if (r->filtered && !reading->filtered) {
-        reading->filtered = true;
+    if (r->filtered && !*filtered) {
+        *filtered = true;
         session_note_filtered("only rows that name one of its parties are listed");
     }
     for (size_t i = 0; i < r->row_count; i++) {
@@ -192,14 +184,10 @@ static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
     for (size_t i = 0; given_each(s->given, "where", i) != NULL; i++) {
         TRY(conditions_add(q, given_each(s->given, "where", i), &s->profile.arena, &s->why));
     }
-    const bool plain = !reading_is_exact(q->place, q->key_count) && !q->descending &&
-                       q->from_place.size + q->through_place.size + q->before_place.size == 0;
-    struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION_FILTERS};
-    reading.revision = q->where_count > 0 ? READ_REVISION_WHERE : reading.revision;
-    TRY(reading_find_node(&reading));
+    bool filtered = false;
     bool found = false;
     while (limit > 0) {
-        TRY(rows_page(&reading, q, &limit, &found));
+        TRY(rows_page(s, q, &limit, &found, &filtered));
     }
     return check_replaced_table(s, q, found);
 }
@@ -287,35 +275,28 @@ static void print_posting(const struct posting *p)
 }
 
 struct statement_walk {
-    struct reading reading;
+    struct session *s;
     struct statement_request q;
     uint64_t left, shown;
     bool more; /* there are postings that were not shown */
 };
 
-static err statement_ask(struct reading *reading, const struct statement_request *q,
+static err statement_ask(struct session *s, const struct statement_request *q,
                          struct statement_reply **ret)
 {
-    struct session *s = reading->s;
-    for (reading->passed = 0;;) {
-        struct bytes answer;
-        statement_request_encode(q, &s->request);
-        TRY(session_ask(s, METHOD_STATEMENT, &answer));
-        TRY(statement_reply_decode(answer, &s->arena, ret, &s->why));
-        if ((*ret)->revision >= reading->revision) {
-            return err_ok();
-        }
-        TRY(reading_pass_node(reading));
-    }
+    struct bytes answer;
+    statement_request_encode(q, &s->request);
+    TRY(session_ask(s, METHOD_STATEMENT, &answer));
+    return statement_reply_decode(answer, &s->arena, ret, &s->why);
 }
 
 static err statement_page(struct statement_walk *w, bool *ret_last)
 {
-    struct session *s = w->reading.s;
+    struct session *s = w->s;
     struct statement_reply *r;
     w->q.page_size = w->left < PAGE_SIZE_MAX ? (uint32_t)w->left : PAGE_SIZE_MAX;
     w->q.page_token = buf_bytes(&s->token);
-    TRY(statement_ask(&w->reading, &w->q, &r));
+    TRY(statement_ask(w->s, &w->q, &r));
     if (!s->given->json && w->shown == 0) {
         printf("%6s  %-20s %9s  %-28s %-6s %16s %16s\n", "NUMBER", "TIME", "POSITION", "WITH",
                "CLAUSE", "AMOUNT", "BALANCE");
@@ -355,7 +336,7 @@ static err range_of_times(struct statement_walk *w, struct prove_statement_reque
     if (w->q.until_time_ns > 0) {
         near.from_time_ns = w->q.until_time_ns;
         near.to_position = q->to_position;
-        TRY(statement_ask(&w->reading, &near, &r));
+        TRY(statement_ask(w->s, &near, &r));
         if (r->posting_count > 0) {
             q->to_position = r->postings[0].position;
         }
@@ -365,7 +346,7 @@ static err range_of_times(struct statement_walk *w, struct prove_statement_reque
         near.until_time_ns = w->q.from_time_ns;
         near.from_position = q->from_position;
         near.newest_first = true;
-        TRY(statement_ask(&w->reading, &near, &r));
+        TRY(statement_ask(w->s, &near, &r));
         if (r->posting_count > 0) {
             q->from_position = r->postings[0].position + 1;
         }
@@ -399,20 +380,20 @@ static int prove_statement(struct session *s, struct statement_walk *w)
     return session_close(s, EXIT_DONE);
 }
 
-/* Finds the node, whose zone gives the days their times. */
+/* The ledger's zone gives the days their times. */
 static err statement_begin(struct statement_walk *w)
 {
-    const struct given *g = w->reading.s->given;
+    const struct given *g = w->s->given;
     struct statement_request *q = &w->q;
-    const bool plain = !reading_is_exact(q->account.place, q->account.key_count) &&
-                       !q->newest_first && q->from_time_ns == 0 && q->until_time_ns == 0 &&
-                       (q->to_position == 0 || given_has(g, "prove"));
-    w->reading.revision = plain ? 0 : READ_REVISION_FILTERS;
-    TRY(reading_find_node(&w->reading));
-    (void)reading_times(g, w->reading.zone, &q->from_time_ns, &q->until_time_ns);
+    struct civil_zone zone;
+    if (q->from_time_ns == 0 && q->until_time_ns == 0) {
+        return err_ok();
+    }
+    TRY(govern_zone(w->s, &zone));
+    (void)reading_times(g, zone, &q->from_time_ns, &q->until_time_ns);
     return q->until_time_ns == 0 || q->from_time_ns < q->until_time_ns
                ? err_ok()
-               : err_fail(&w->reading.s->why, ERR_INVALID, "--until is before --since");
+               : err_fail(&w->s->why, ERR_INVALID, "--until is before --since");
 }
 
 static int run_statement(const struct given *g)
@@ -421,13 +402,13 @@ static int run_statement(const struct given *g)
     struct bytes keys[RULES_KEYS_MAX];
     uint64_t limit = given_has(g, "all") ? UINT64_MAX : 100;
     struct statement_walk w = {
-        .reading = {.s = &s},
+        .s = &s,
         .q = {.local = given_has(g, "local"), .newest_first = given_has(g, "newest-first")}};
     if (!account_given(g, keys, &w.q.account) ||
         !given_number(g, "limit", 1, UINT64_MAX / 2, &limit) ||
         !given_number(g, "from", 0, UINT64_MAX / 2, &w.q.from_position) ||
         !given_number(g, "to", 1, INT64_MAX, &w.q.to_position) ||
-        !reading_times(g, w.reading.zone, &w.q.from_time_ns, &w.q.until_time_ns)) {
+        !reading_times(g, (struct civil_zone){0}, &w.q.from_time_ns, &w.q.until_time_ns)) {
         return EXIT_USAGE;
     }
     if (w.q.newest_first && given_has(g, "prove")) {

@@ -43,7 +43,6 @@ struct filter {
 struct watching {
     struct session *s;
     struct watch_request asked; /* its filter */
-    uint32_t revision;          /* that this needs */
     uint64_t version;           /* of the contract; 0: any */
     uint64_t next;
     uint64_t last; /* of the digest, which goes on with it: the next position then; 0: none */
@@ -130,12 +129,6 @@ static void on_message(void *ctx, struct bytes message)
     }
     arena_reset(&w->s->arena);
     w->e = chunks_watch_decode(&w->chunks, message, &w->s->arena, &r, &w->s->why);
-    if (!failed(w->e) && r->revision < w->revision) {
-        w->e = err_fail(&w->s->why, ERR_DENIED,
-                        "the watch came to a node of an older release, which knows no filters; "
-                        "resume with --from %llu",
-                        (unsigned long long)w->next);
-    }
     if (failed(w->e)) {
         return;
     }
@@ -220,7 +213,6 @@ static err follow(struct watching *w, uint64_t deadline_ns)
     const struct clock clock = clock_system();
     w->last_ns = clock_monotonic_ns(&clock);
     for (;;) {
-        TRY(reading_find_node(&(struct reading){.s = w->s, .revision = w->revision}));
         follow_once(w);
         if (ferror(stdout) || (w->end == CLIENT_ANSWERED && !failed(w->e))) {
             return err_ok();
@@ -236,11 +228,7 @@ static err follow(struct watching *w, uint64_t deadline_ns)
 
 err watch_collect(struct session *s, json_t *records)
 {
-    struct watching w = {.s = s,
-                         .asked.skip_pruned = true,
-                         .revision = PERSONAL_REVISION,
-                         .collected = records,
-                         .filtered = true};
+    struct watching w = {.s = s, .asked.skip_pruned = true, .collected = records, .filtered = true};
     const err e = follow(&w, CLIENT_DEADLINE_NS);
     buf_clear(&s->request);
     if (!w.done) { /* The open stream refers to `w`. */
@@ -303,9 +291,6 @@ static bool filter_given(const struct given *g, struct filter *f, struct watchin
     if (q->contract_count == 1) { /* as every node knows it */
         q->contract = f->contracts[--q->contract_count];
     }
-    const size_t items =
-        q->contract_count + q->action_count + q->account_count + q->party_count + q->end_count;
-    w->revision = items > 0 ? READ_REVISION_FILTERS : 0;
     return true;
 }
 
@@ -326,7 +311,6 @@ static err narrow_to_version(struct watching *w, struct filter *f)
     }
     if (count > 0 && count <= WATCH_ITEMS_MAX) {
         w->asked.action_count = count;
-        w->revision = READ_REVISION_FILTERS;
     }
     law_done(&law);
     return err_ok();

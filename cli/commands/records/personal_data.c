@@ -33,16 +33,6 @@ static err classify_page(struct session *s, struct classify_request q, json_t *r
     return err_ok();
 }
 
-err personal_find_node(struct session *s)
-{
-    struct reading reading = {.s = s, .revision = PERSONAL_REVISION};
-    const err e = reading_find_node(&reading);
-    return err_is(e, ERR_DENIED) && reading.passed > 0
-               ? err_fail(&s->why, ERR_UNSUPPORTED,
-                          "this needs a node of release 0.3; see `concordat upgrade status`")
-               : e;
-}
-
 err personal_classify(struct session *s, const char *party, bool requests, json_t *records)
 {
     const struct classify_request q = {.party = bytes_text(party), .requests = requests};

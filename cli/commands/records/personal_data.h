@@ -7,7 +7,6 @@
 #include "proto/persons.h"
 
 enum {
-    PERSONAL_REVISION = 3, /* read revision of the first nodes with Persons.Classify */
     PERSONAL_EXPORT_FORMAT = 1,
     PERSONAL_EXPORT_BYTES_MAX = 1 << 30, /* it is built in memory */
 };
@@ -25,10 +24,6 @@ bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes);
 
 /* A line of `statement show --json`. */
 json_t *posting_json(const struct posting *p);
-
-/* Selects a node that classifies records and shows their requests. Fails with UNSUPPORTED if there
- * is none. */
-err personal_find_node(struct session *s) ERR_MUST_USE;
 
 /* Sets each record's "relation" to an enum relation. Records need "position" and "request_hash";
  * `requests` is as in ClassifyRequest. */

@@ -180,7 +180,7 @@ static const struct option JOIN_OPTIONS[] = {
      true},
     {"public-reading", NULL, "let anyone read the Merkle tree (hashes, no contents)", false},
     {"out", "FILE", "output file; default: genesis.bin", false},
-    GENESIS_LEVEL_OPTIONS,
+    GENESIS_DRAFT_OPTION,
     {NULL, NULL, NULL, false},
 };
 
@@ -198,7 +198,7 @@ static err join(const struct given *g, struct genesis_file *ret, struct errtext 
     };
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     err e = found_genesis_join(&parts, &a, &genesis, reterr);
-    e = failed(e) ? e : genesis_level_given(g, &genesis, &a, reterr);
+    e = failed(e) ? e : genesis_level_set(g, &genesis, reterr);
     e = failed(e) ? e : found_genesis_make(&genesis, ret, reterr);
     arena_done(&a);
     return e;
@@ -314,10 +314,6 @@ const struct command FOUNDING_SHOW = {
 static const struct option SIGN_OPTIONS[] = {
     DIR_OPTION,
     {"yes", NULL, "do not prompt; review the genesis with `founding show` first", false},
-    {"never-ran", NULL,
-     "confirm that no node ever ran the genesis previously signed with\n"
-     "these keys",
-     false},
     {NULL, NULL, NULL, false},
 };
 
@@ -337,7 +333,7 @@ static err sign_and_keep(const struct given *g, const struct founder *own,
                          const struct genesis_file *f, struct arena *a, struct errtext *reterr)
 {
     const char *path = found_genesis_signature_path(own, a);
-    TRY(found_genesis_sign(own, f, given_has(g, "never-ran"), a, reterr));
+    TRY(found_genesis_sign(own, f, a, reterr));
     /* Without a node it needs nobody's signature, so this is its last step. */
     const bool is_host = genesis_nodes_of(f->genesis, bytes_text(own->institution)) > 0;
     const char *profile = is_host ? NULL : founder_path(own, a, "profile.json");

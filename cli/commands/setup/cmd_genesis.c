@@ -17,7 +17,7 @@
 static const struct option CREATE_OPTIONS[] = {
     {"from", "FILE", "JSON description; see docs/reference/genesis.md", false},
     {"out", "FILE", "output file; default: genesis.bin", false},
-    GENESIS_LEVEL_OPTIONS,
+    GENESIS_DRAFT_OPTION,
     {NULL, NULL, NULL, false},
 };
 
@@ -55,9 +55,8 @@ static int run_create(const struct given *g)
     }
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     struct genesis genesis = {.created_ns = clock_system().wall_ns(NULL)};
-    bool has_level = false;
-    err e = genesis_spec_read(from, &a, &genesis, &has_level, &why);
-    e = failed(e) ? e : genesis_level_given(g, &genesis, &a, &why);
+    err e = genesis_spec_read(from, &a, &genesis, &why);
+    e = failed(e) ? e : genesis_level_set(g, &genesis, &why);
     if (!failed(e)) {
         e = genesis_file_make(&genesis, &made, &why);
         e = failed(e) ? err_wrapf(&why, e, "%s", from) : e;
@@ -68,14 +67,6 @@ static int run_create(const struct given *g)
     }
     if (!failed(e)) {
         e = keyfile_write_public(out, buf_bytes(&made.wire), &why);
-    }
-    if (!failed(e) && !has_level && !given_has(g, "level")) {
-        (void)complain(EXIT_DONE,
-                       "%s sets no level, so the ledger starts at level %u with read access "
-                       "control on: audits and exports need an officer or a grant. With level: 1 "
-                       "in the description, or --level 1, every client reads everything, as in "
-                       "release 0.1",
-                       from, genesis.level);
     }
     if (!failed(e)) {
         hex_encode(bytes_of(made.id, sizeof made.id), id);
@@ -103,10 +94,6 @@ static const struct option SIGN_OPTIONS[] = {
     {"institution", "NAME", "signing institution", false},
     {"key", "FILE", "governance key of that institution", false},
     {"sig", "FILE", "signature file; default: genesis.sig", false},
-    {"never-ran", NULL,
-     "confirm that no node ever ran the ledger that this key previously\n"
-     "signed under the same origin",
-     false},
     {NULL, NULL, NULL, false},
 };
 
@@ -118,8 +105,7 @@ static int run_sign(const struct given *g)
     const char *sig = given_value(g, "sig");
     const struct genesis_signing s = {.institution = given_value(g, "institution"),
                                       .key = given_value(g, "key"),
-                                      .sig = sig == NULL ? "genesis.sig" : sig,
-                                      .never_ran = given_has(g, "never-ran")};
+                                      .sig = sig == NULL ? "genesis.sig" : sig};
     if (s.key == NULL || s.institution == NULL) {
         return complain(EXIT_USAGE, "genesis sign needs --institution NAME and --key FILE");
     }

@@ -101,7 +101,7 @@ class Entry:
     args: dict[str, Any] = field(default_factory=dict)
     request_sifted: bool = False  # the caller may not read the whole request
     erased: bool = False
-    # docs/reference/clients.md; None from nodes of release 0.1
+    # docs/reference/clients.md
     named_effects: list[dict[str, Any]] | None = field(default=None, repr=False)
 
     @property

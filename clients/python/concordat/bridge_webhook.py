@@ -15,7 +15,6 @@ from .bridge_config import Config, Webhook
 from .bridge_retry import Backoff, log
 from .errors import BadArgument, Unavailable
 from .ledger import Ledger
-from .older_nodes import emitted_events
 from .schema import nearest
 from .values import time_text
 from .watch import Watch
@@ -57,7 +56,7 @@ class Sender:
         latest = self._ledger.schema(self._contract).latest_version
         schema = self._ledger.call("Contracts/Schema",
                                    {"contract": self._contract, "version": latest})
-        emitted = sorted(emitted_events(self._ledger, schema))
+        emitted = sorted(schema.names.emitted_events)
         for event in self._webhook.events:
             if event not in emitted:
                 raise BadArgument(self._name, f"{self._contract} does not emit {event}"

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from .errors import Refused
 from .schema import Schema, Schemas
 from .wire import Message
 
@@ -25,29 +24,23 @@ class Versions:
     def __init__(self, schemas: Schemas) -> None:
         self._schemas = schemas
         self._known: dict[tuple[str, int], Schema] = {}
-        self._key_names: dict[tuple[str, int], dict[str, list[str]] | None] = {}
+        self._key_names: dict[tuple[str, int], dict[str, list[str]]] = {}
 
     def schema(self, contract: str, version: int) -> Schema:
         if (contract, version) not in self._known:
             self._known[contract, version] = self._schemas.version(contract, version)
         return self._known[contract, version]
 
-    def named(self, entry: Message, effects: list[Any]) -> list[dict[str, Any]] | None:
-        """None: the nodes are of release 0.1, which serves no schemas."""
+    def named(self, entry: Message, effects: list[Any]) -> list[dict[str, Any]]:
         if entry.contract == "ledger" or not effects:
             return [{"kind": "governance", "name": e[0], "values": e[1:]} for e in effects]
         which = entry.contract, entry.contract_version
         if which not in self._key_names:
-            try:
-                reply = self.schema(*which).reply
-                self._key_names[which] = {holder.name: [key.name for key in holder.keys]
-                                          for holder in (*reply.tables, *reply.families)}
-            except Refused as error:
-                if error.reason != "UNIMPLEMENTED":
-                    raise
-                self._key_names[which] = None
+            reply = self.schema(*which).reply
+            self._key_names[which] = {holder.name: [key.name for key in holder.keys]
+                                      for holder in (*reply.tables, *reply.families)}
         names = self._key_names[which]
-        return None if names is None else [name_effect(effect, names) for effect in effects]
+        return [name_effect(effect, names) for effect in effects]
 
 
 def name_effect(effect: list[Any], key_names: dict[str, list[str]]) -> dict[str, Any]:

@@ -358,7 +358,7 @@ class Ledger:
         return Watch(Reader(self._nodes, Versions(self._schemas), request, cursor, end))
 
     def _check_names(self, lookup: Lookup, contracts: list[str], actions: list[str]) -> None:
-        """Nodes below revision 2 accept a misspelt one, and the checkpoint would move on."""
+        """Gives a misspelt name its own kind of error, with a suggestion."""
         known = {event.name for one in contracts for event in lookup.on(one).reply.events}
         if not contracts or "ledger" in contracts or known.issuperset(actions):
             return

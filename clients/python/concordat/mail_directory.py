@@ -17,7 +17,6 @@ from typing import Any
 from .errors import NotFound, ProfileError, UnknownContract
 from .ledger import Ledger
 from .mail_smtp import Undeliverable
-from .older_nodes import TOKEN
 from .wire import Message
 
 REGISTRY = "registry.directory"
@@ -26,6 +25,12 @@ DETAILS = ("name address street postcode city country vat register language note
 # Version 2 of the commitment appends these, for a row that has any. An older index lacks them.
 ADDED = "invoice_address service_code order_number late_penalty recovery_fee discount".split()
 ERASURE_MARK = bytes(16)
+TOKEN = re.compile(r"""
+    //[^\n]*                                        # comment
+  | [bB]?[rR][bB]?("{3}|'{3}|"|').*?\1              # raw string
+  | ("{3}|'{3}|"|')(?:\\.|[^\\])*?\2                # string
+  | \w+ | \S
+""", re.VERBOSE | re.DOTALL)
 # OWNER.changes has the tables of OWNER.db, for recently edited people. It is read first, since it
 # is emptied once OWNER.db has absorbed it and taken its generation.
 RECENT, INDEX = "changes", "db"

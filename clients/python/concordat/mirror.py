@@ -27,12 +27,11 @@ from .mirror_writer import Writer, create_tables, drop_tables
 from .typecheck import typechecked
 from .values import NS_PER_S, check_flags
 from .watch import Reader, Watch
-from .wire import METHODS, Message
+from .wire import Message
 
 __all__ = ["Mirror", "MirrorError"]
 
 FORMAT = 1
-REVISION = 3  # of a node's reads: from it on, a node says whether it has filtered a contract
 REBUILD = "rebuild the mirror with --rebuild (in Python: rebuild=True)"
 HEARTBEAT_S = 5.0  # between updates of last_contact while no records arrive
 LATER_COLUMNS = {"last_contact": "text", "purge_due": "boolean"}  # of releases after 0.3
@@ -124,13 +123,8 @@ class Mirror:
             cut = None
 
     def _cut(self) -> Message:
-        """Where a new mirror begins. Nodes that lack the call have pruned nothing."""
-        try:
-            reply = self._ledger._nodes.ask("Archive/History", {})
-        except Refused as error:
-            if error.reason != "UNIMPLEMENTED":
-                raise
-            return METHODS["Archive/History"].reply().cut
+        """Where a new mirror begins."""
+        reply = self._ledger._nodes.ask("Archive/History", {})
         if reply.phase != "idle":  # opening balances are still moving
             raise MirrorError("the ledger is being pruned",
                               "run again when `concordat history show` says that it is complete")
@@ -229,7 +223,7 @@ class Mirror:
     def _batches(self, db: Database, reader: Reader) -> Generator[Batch, None, None]:
         held: list[Entry] = []
         position, digest = reader.cursor.position, reader.cursor.digest
-        with contextlib.closing(reader.replies(REVISION)) as replies:
+        with contextlib.closing(reader.replies()) as replies:
             for reply in replies:
                 self._check_complete(db, reply)
                 held.extend(map(reader.entry, reply.entries))

@@ -25,8 +25,6 @@ WISH_REMOVED = 3
 # The node is well, so the next call begins there again.
 OF_THE_CALL = {"NOT_COSIGNED", "OTHERS_DATA", "SESSION_ENDED", "UNIMPLEMENTED"}
 MAY_STILL_ENTER = {"BLOCK_FULL", "PAUSED"}  # why a copy was void, though another can be recorded
-REVISION_1 = {"RowsRequest": range(6, 11), "StatementRequest": range(6, 10),
-              "WatchRequest": range(5, 10)}  # the numbers of its fields
 LISTS = {"WatchRequest", "RowsRequest", "AccountsRequest", "TrialBalanceRequest", "TimersRequest"}
 AWAY = "AWAY"  # the reason of an attempt that check_sight has ended
 
@@ -52,16 +50,6 @@ def merge(nodes: list[Node], rows: list[Message]) -> list[Node]:
     joining = [node for node in nodes
                if node.address not in known and node.name not in active.values()]
     return [node for node in kept + new + joining if node.host_and_port][:NODES_MAX] or nodes
-
-
-def check_revision(node: Node, request: Message, reply: Message) -> None:
-    """An older node passes over fields that it does not know, and answers another question."""
-    newer = REVISION_1.get(request.DESCRIPTOR.name)
-    needed = (4 if getattr(request, "where", None) else
-              1 if newer and any(f.number in newer for f, _ in request.ListFields()) else 0)
-    if needed and reply.revision < needed:
-        text = "its release does not know these filters, ranges or orders"
-        raise Failure(text, "UNIMPLEMENTED", refusal("UNIMPLEMENTED", f"node {node.name}: {text}"))
 
 
 def check_sight(link: Link, request: Message, deadline: float) -> None:
@@ -232,7 +220,6 @@ class Tries:
                 check_sight(link, request, self.deadline)
                 reply = link.ask(method, request, self.deadline)
                 check_sight(link, request, self.deadline)
-                check_revision(node, request, reply)
                 return reply
             except Failure as failure:
                 if failure.reason in MAY_STILL_ENTER and method is METHODS["Ledger/GetOutcome"]:

@@ -16,10 +16,10 @@ from typing import Any
 from .answers import Entry, entry_of
 from .chunks import Chunks
 from .effects import Versions
-from .errors import BadArgument, ConcordatError, ProfileError, Refused, refusal
+from .errors import BadArgument, ConcordatError, ProfileError, Refused
 from .files import read_json, write_json
 from .link import Failure, Link
-from .nodes import Nodes, Tries, check_revision, check_sight
+from .nodes import Nodes, Tries, check_sight
 from .values import shown
 from .wire import METHODS, Message
 
@@ -209,15 +209,15 @@ class Reader:
                     self.cursor.save()
         self.cursor.save()
 
-    def replies(self, revision: int = 0) -> Generator[Message, None, None]:
-        """From nodes of at least that revision. The caller moves the cursor past each."""
+    def replies(self) -> Generator[Message, None, None]:
+        """The caller moves the cursor past each."""
         tries = Tries(self.nodes, self.nodes.timeout, self.stop)
         while not self.stop.is_set():
             node, link, well_at, self.heard = tries.next(), None, 0.0, False
             try:
                 link = self.nodes.link(node, tries.deadline)
                 well_at = link.well_at
-                yield from self._stream(link, tries.deadline, revision)
+                yield from self._stream(link, tries.deadline)
                 if self.end is not None and self.cursor.position >= self.end:
                     self._check_start(self.end)
                     return
@@ -237,23 +237,17 @@ class Reader:
             raise Refused("BAD_REQUEST", f"from_position: {self.start} is beyond the end of the "
                           f"ledger, which has {size} records", "watch from an earlier position")
 
-    def _stream(self, link: Link, deadline: float, revision: int) -> Generator[Message, None, None]:
+    def _stream(self, link: Link, deadline: float) -> Generator[Message, None, None]:
         cursor, request, chunks = self.cursor, self.request, Chunks()
         request.from_position, request.digest = cursor.position, cursor.digest
         check_sight(link, request, deadline)
         self.call, self.link = link.stream(WATCH, request, deadline), link
         try:
             while not self.stop.is_set() and (reply := link.receive(self.call)) is not None:
-                check_revision(link.node, request, reply)
-                if reply.revision < revision:
-                    text = "its release is too old for this watch"
-                    raise Failure(text, "UNIMPLEMENTED",
-                                  refusal("UNIMPLEMENTED", f"node {link.node.name}: {text}"))
                 check_sight(link, request, time.monotonic() + self.nodes.timeout)
                 chunks.complete(reply)
                 self.heard = True
-                if reply.revision >= 2:
-                    self.sifted = self.sifted or reply.sifted
+                self.sifted = self.sifted or reply.sifted
                 yield reply
         finally:
             self.call.cancel()

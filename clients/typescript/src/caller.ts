@@ -6,7 +6,6 @@ import {
   create,
   type DescMessage,
   type DescMethod,
-  type Message,
   type MessageInitShape,
   type MessageShape,
 } from "@bufbuild/protobuf";
@@ -31,13 +30,6 @@ const SETTLED = [
 const FINAL_STATUS = [3, 7, 16];
 const UNIMPLEMENTED = 12;
 
-/** The fields that query.proto and ledger.proto mark so. */
-const REVISION_1: Record<string, string[]> = {
-  "concordat.v1.RowsRequest": ["keys", "descending", "fromPlace", "throughPlace", "beforePlace"],
-  "concordat.v1.StatementRequest": ["toPosition", "fromTimeNs", "untilTimeNs", "newestFirst"],
-  "concordat.v1.WatchRequest": ["contracts", "actions", "ends", "accounts", "parties"],
-};
-
 /** The nodes of a ledger. */
 export interface Nodes {
   /** At least one; they may change between calls. */
@@ -60,16 +52,6 @@ export function checkTimeout(seconds: number): number {
     );
   }
   return seconds;
-}
-
-/** An older node passes over fields that it does not know, and answers another question. */
-export function checkRevision(input: Message, reply: Message): void {
-  const fields: Record<string, unknown> = { ...input };
-  const used = (name: string) => (Array.isArray(fields[name]) ? fields[name].length : fields[name]);
-  if (REVISION_1[input.$typeName]?.some(used) && !(reply as { revision?: number }).revision) {
-    const facts = { reason: "OUTDATED", elsewhere: true };
-    throw new Miss("its release does not know what is asked", facts);
-  }
 }
 
 /** The course of one call. */
@@ -230,7 +212,6 @@ export class Caller {
         const reply = await attempts
           .limit()
           .during((limit) => only<MessageShape<O>>(link.call(method, input, limit)), this.signal);
-        checkRevision(input, reply);
         await this.nodes.answered?.(link);
         return serializable(reply);
       } catch (error) {

@@ -1,12 +1,8 @@
-/** The conditions of a rows query, for the node, and for rows of a node that ignores them. */
-import { Amount } from "./amount.js";
-import { hex } from "./bytes.js";
+/** The conditions of a rows query. */
+import type { Amount } from "./amount.js";
 import { SchemaType_Kind as Kind, type SchemaTable } from "./gen/concordat/v1/contracts_pb.js";
 import { Condition_Test as Test } from "./gen/concordat/v1/query_pb.js";
-import { Duration, Time } from "./time.js";
-import { type Checker, type Key, keyText, type Value } from "./values.js";
-
-export const WHERE_REVISION = 4;
+import { type Checker, type Key, keyText } from "./values.js";
 
 type Scalar = Key | Amount;
 
@@ -58,38 +54,5 @@ export function conditionsOf(checker: Checker, table: SchemaTable, where: Where)
       const test = TESTS[sign] ?? checker.fail(path, `${sign} is none of >=, <=, <, > and present`);
       return [{ field, test, values: [value].flat().map(textOf) }];
     });
-  });
-}
-
-/** Something that < and === order as the node does. */
-function comparable(kind: Kind | undefined, value: unknown): bigint | string {
-  const text = value instanceof Uint8Array ? hex(value) : `${value}`;
-  if (kind === Kind.INT) return BigInt(text);
-  if (kind === Kind.TIMESTAMP) return new Time(text).ns;
-  if (kind === Kind.DURATION) return new Duration(text).ns;
-  return kind === Kind.STRING ? hex(new TextEncoder().encode(text)) : text;
-}
-
-function orderOf(kind: Kind | undefined, value: unknown, text: string): number {
-  if (value instanceof Amount) return value.compare(new Amount(text));
-  const [a, b] = [comparable(kind, value), comparable(kind, text)];
-  return a < b ? -1 : Number(a > b);
-}
-
-const ORDERS: Partial<Record<Test, number[]>> = {
-  [Test.ONE_OF]: [0],
-  [Test.AT_LEAST]: [0, 1],
-  [Test.AT_MOST]: [-1, 0],
-  [Test.BELOW]: [-1],
-  [Test.ABOVE]: [1],
-};
-
-export function meetsAll(row: Record<string, Value>, table: SchemaTable, all: Condition[]) {
-  return all.every(({ field, test, values }) => {
-    const orders = ORDERS[test];
-    if (orders === undefined) return (row[field] !== undefined) === (test === Test.PRESENT);
-    const { kind } = typeOf(table, field) ?? {};
-    const items: unknown[] = [row[field] ?? []].flat();
-    return items.some((item) => values.some((text) => orders.includes(orderOf(kind, item, text))));
   });
 }

@@ -1,5 +1,5 @@
 /** Effects with named fields (docs/reference/clients.md). */
-import { Refused, UnknownContract } from "./errors.js";
+import { UnknownContract } from "./errors.js";
 import type { WatchEntry } from "./gen/concordat/v1/ledger_pb.js";
 import type { Json } from "./json.js";
 import type { Schemas } from "./schemas.js";
@@ -47,29 +47,27 @@ function nameEffect([kind, ...values]: Json[], names: KeyNames): Effect {
 
 /** Keeps the key names of the contract versions that one watch has met. */
 export class EffectNames {
-  readonly #known = new Map<string, KeyNames | null>();
+  readonly #known = new Map<string, KeyNames>();
 
   constructor(private readonly schemas: Schemas) {}
 
-  /** Null: the nodes are of release 0.1, which serves no schemas. */
-  async of({ contract, contractVersion }: WatchEntry, effects: Json[][]): Promise<Effect[] | null> {
+  async of({ contract, contractVersion }: WatchEntry, effects: Json[][]): Promise<Effect[]> {
     if (contract === "ledger" || effects.length === 0) {
       return effects.map(([name, ...values]) => ({ kind: "governance", name: `${name}`, values }));
     }
     const id = `${contractVersion} ${contract}`;
-    if (!this.#known.has(id)) this.#known.set(id, await this.#fetch(contract, contractVersion));
-    const names = this.#known.get(id);
-    return names ? effects.map((effect) => nameEffect(effect, names)) : null;
+    const names = this.#known.get(id) ?? (await this.#fetch(contract, contractVersion));
+    this.#known.set(id, names);
+    return effects.map((effect) => nameEffect(effect, names));
   }
 
-  async #fetch(contract: string, version: bigint, local = true): Promise<KeyNames | null> {
+  async #fetch(contract: string, version: bigint, local = true): Promise<KeyNames> {
     try {
       const { tables, families } = await this.schemas.ask(contract, version, undefined, local);
       const holders = [...tables, ...families];
       return new Map(holders.map(({ name, keys }) => [name, keys.map((key) => key.name)]));
     } catch (error) {
       if (error instanceof UnknownContract && local) return this.#fetch(contract, version, false);
-      if (error instanceof Refused && error.reason === "OUTDATED") return null;
       throw error;
     }
   }

@@ -37,7 +37,6 @@ import { Query } from "./gen/concordat/v1/query_pb.js";
 import { Health } from "./gen/grpc/health/v1/health_pb.js";
 import { isObject } from "./json.js";
 import { type Listing, listing } from "./listing.js";
-import { rolesInSource } from "./older-nodes.js";
 import { type Args, type Event, type Options, prepare, restore } from "./prepare.js";
 import type { Profile } from "./profile.js";
 import * as reads from "./reads.js";
@@ -191,16 +190,12 @@ export class BaseLedger {
 
   /** The party that has each role in the contract version of that schema. */
   async roles(schema: SchemaReply, options: Abortable = {}): Promise<Record<string, string>> {
-    const { caller } = this.#with(options);
+    options.signal?.throwIfAborted();
     if (schema?.$typeName !== "concordat.v1.SchemaReply") {
       throw new BadArgument("schema", "a schema is expected", "pass the result of schema()");
     }
-    if (schema.names) {
-      return Object.fromEntries(schema.names.roles.map(({ name, party }) => [name, party]));
-    }
-    const { name = "", version = 0n } = schema.contract ?? {};
-    const { text } = await caller.call(Contracts.method.get, { name, version });
-    return rolesInSource(new TextDecoder().decode(text));
+    const roles = schema.names?.roles ?? [];
+    return Object.fromEntries(roles.map(({ name, party }) => [name, party]));
   }
 
   async balance(
@@ -325,7 +320,7 @@ export class BaseLedger {
 
   /**
    * Like `close`, and also ends this key's sessions at the nodes that were used, so that a copied
-   * session reads nothing. At an unreachable or older node they last until they expire.
+   * session reads nothing. At an unreachable node they last until they expire.
    */
   signOut(): Promise<void> {
     return this.#context.caller.signOut();

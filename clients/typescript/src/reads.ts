@@ -1,6 +1,6 @@
 /** Balances, rows and statements, named by typed keys and told as typed values. */
 import { type Amount, amountTold } from "./amount.js";
-import { conditionsOf, meetsAll, WHERE_REVISION, type Where } from "./conditions.js";
+import { conditionsOf, type Where } from "./conditions.js";
 import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
 import {
@@ -199,7 +199,7 @@ export async function* rows(
   ]);
   const context = abortable(shared, options);
   const page = paging(options);
-  let { schema, table, ...places } = await context.schemas.use(contract, async (schemaOf) => {
+  let { schema, ...places } = await context.schemas.use(contract, async (schemaOf) => {
     const schema = await schemaOf("latest");
     const checker = new Checker(schema);
     const table = checker.named("table", name, schema.tables);
@@ -211,7 +211,7 @@ export async function* rows(
       options.before,
     ].map((bound) => (bound === undefined ? "" : placeOf(checker, table, keys.concat(bound), 0)));
     const where = conditionsOf(checker, table, options.where ?? {});
-    return { schema, table, place, fromPlace, throughPlace, beforePlace, where };
+    return { schema, place, fromPlace, throughPlace, beforePlace, where };
   });
   const descending = options.descending ?? false;
   do {
@@ -227,7 +227,7 @@ export async function* rows(
       }
       if (row === undefined)
         throw new ConcordatError(`${json} fits no schema`, "upgrade the library");
-      if (reply.revision >= WHERE_REVISION || meetsAll(row, table, places.where)) yield row;
+      yield row;
     }
     page.pageToken = reply.nextPageToken;
   } while (page.pageToken.length > 0);

@@ -24,7 +24,6 @@ import {
   type SubmitReply,
   Wait,
 } from "./gen/concordat/v1/ledger_pb.js";
-import { refusesMatchEvents } from "./older-nodes.js";
 import { checkSigner, type Signer } from "./signer.js";
 
 export interface SendOptions extends Abortable {
@@ -133,16 +132,9 @@ export class Request {
     return done;
   }
 
-  async #submit(wait: Wait, attempts: Attempts): Promise<SubmitReply> {
-    const { caller } = attempts;
-    const fields = { envelope: this.bytes, wait };
-    try {
-      return await caller.call(Ledger.method.submit, { ...fields, matchEvents: true }, attempts);
-    } catch (error) {
-      // Older nodes ignore an unknown field, but older gateways refuse it.
-      if (!refusesMatchEvents(messageOf(error))) throw error;
-      return caller.call(Ledger.method.submit, fields, attempts);
-    }
+  #submit(wait: Wait, attempts: Attempts): Promise<SubmitReply> {
+    const fields = { envelope: this.bytes, wait, matchEvents: true };
+    return attempts.caller.call(Ledger.method.submit, fields, attempts);
   }
 
   get #name() {

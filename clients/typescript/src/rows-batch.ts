@@ -10,19 +10,17 @@ const REQUESTS_MAX = 32;
 
 export class RowsBatch {
   #open: { requests: Fields[]; replies: Promise<RowsReply[]> } | undefined;
-  #isOffered = true;
 
   constructor(private readonly caller: Caller) {}
 
   async #send(requests: Fields[]): Promise<RowsReply[]> {
     await new Promise((resolve) => setTimeout(resolve));
     if (this.#open?.requests === requests) this.#open = undefined;
-    if (requests.length === 1 || !this.#isOffered) return [];
+    if (requests.length === 1) return [];
     try {
       return (await this.caller.call(Query.method.rowsBatch, { requests })).replies;
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      if (error.reason === "OUTDATED") this.#isOffered = false;
       return [];
     }
   }

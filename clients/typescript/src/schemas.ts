@@ -1,6 +1,6 @@
 /** The schemas of contracts, kept until something says that they are stale. */
 import type { Caller } from "./caller.js";
-import { BadArgument, NotFound, Refused, UnknownContract } from "./errors.js";
+import { BadArgument, NotFound, UnknownContract } from "./errors.js";
 import { Contracts, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 
 /** Which version: that of a legal date, the latest, or today's. */
@@ -56,26 +56,11 @@ export class Schemas {
     return pages;
   }
 
-  /** Nodes up to release 0.3 tell one schema at a time. */
-  async #askEach(): Promise<SchemaReply[]> {
-    const pages = await this.#pages((pageToken) =>
-      this.caller.call(Contracts.method.list, { pageToken }),
-    );
-    const names = new Set(pages.flatMap(({ contracts }) => contracts.map(({ name }) => name)));
-    return Promise.all([...names].map((name) => this.ask(name, 0n, undefined, false)));
-  }
-
   /** Today's schemas, which replace those that were kept. */
   async all(): Promise<SchemaReply[]> {
     const ask = (pageToken: Uint8Array) =>
       this.caller.call(Contracts.method.schemas, { pageToken });
-    const all = await this.#pages(ask).then(
-      (pages) => pages.flatMap(({ schemas }) => schemas),
-      (error) => {
-        if (error instanceof Refused && error.reason === "OUTDATED") return this.#askEach();
-        throw error;
-      },
-    );
+    const all = (await this.#pages(ask)).flatMap(({ schemas }) => schemas);
     for (const today of all) {
       const { name = "", version = 0n } = today.contract ?? {};
       this.#kept.set(name, { today, askedAt: Date.now(), all: new Map([[version, today]]) });

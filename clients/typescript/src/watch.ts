@@ -1,6 +1,6 @@
 /** The records of the ledger in order, each once, from whichever node serves. */
 import { create } from "@bufbuild/protobuf";
-import { Attempts, checkRevision } from "./caller.js";
+import { Attempts } from "./caller.js";
 import {
   type CheckpointStore,
   filterHash,
@@ -77,8 +77,8 @@ export interface Entry {
    * of the effects, those that the caller may see. */
   outcome: { [name: string]: Json };
   effects: Json[];
-  /** The same with named fields; null from nodes of release 0.1. */
-  namedEffects: Effect[] | null;
+  /** The same with named fields. */
+  namedEffects: Effect[];
   /** Of the request; empty for a timer, after an erasure, or as far as they are hidden. */
   party: string;
   requestId: Uint8Array;
@@ -130,7 +130,7 @@ function listOf<T>(given: Some<T>, path: string, fits: (item: T) => boolean): T[
   return items;
 }
 
-/** Nodes below revision 2 accept a misspelt one, and the checkpoint would move on. */
+/** Gives a misspelt name its own kind of error, with a suggestion. */
 async function checkNames({ caller, schemas }: Context, contracts: string[], actions: string[]) {
   const known: string[] = [];
   const learn = ({ events }: SchemaReply) => known.push(...events.map(({ name }) => name));
@@ -214,7 +214,6 @@ async function* replies(
     let served = false;
     try {
       for await (const reply of link.call(Ledger.method.watch, input, limit)) {
-        checkRevision(input, reply);
         chunks.complete(reply as WatchReply);
         served = true;
         await caller.nodes.answered?.(link);
@@ -282,7 +281,7 @@ export async function* watch(
   const names = new EffectNames(abortable(context, options).schemas);
   try {
     for await (const reply of replies(context, request, progress, timeout, wanted)) {
-      if (reply.revision >= 2) view.sifted ||= reply.sifted;
+      view.sifted ||= reply.sifted;
       for (const told of reply.entries) {
         const entry = await entryOf(told, names);
         if (wanted.signal.aborted) return;

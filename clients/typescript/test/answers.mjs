@@ -50,12 +50,6 @@ test("a refusal after an unknown end is final only if it holds for every copy", 
   await assert.rejects(requestOf(denied, []).send(), { name: "OutcomeUnknown" });
 });
 
-test("a gateway of an earlier release gets the request without matchEvents", async () => {
-  const unknown = new Miss("SubmitRequest has no field `matchEvents`", { status: 3 });
-  const gateway = (_method, { matchEvents }) => (matchEvents ? unknown : DONE);
-  assert.equal((await requestOf(ledgerOf(gateway)).send()).position, 7n);
-});
-
 test("missing cosignatures do not make the outcome unknown", async () => {
   const node = (_method, { wait }) => (wait === Wait.COSIGNED ? "silence" : DONE);
   const done = await requestOf(ledgerOf(node)).send({ receipt: true, timeout: 1 });
@@ -67,23 +61,6 @@ test("after an unknown end an id counts as reused once another body is recorded"
   const sent = (outcome) => requestOf(ledgerOf(() => LOST, reused(outcome))).send();
   await assert.rejects(sent(DONE), c.ReusedId);
   await assert.rejects(sent(no("NOT_FOUND", "later")), { name: "OutcomeUnknown" });
-});
-
-test("the answer of a node that passes over a filter is never taken", async () => {
-  const [older, newer] = [() => ({ measure: "old" }), () => ({ measure: "new", revision: 1 })];
-  const statement = (ledger, fields) => ledger.call("Query/Statement", fields);
-  assert.equal((await statement(ledgerOf(older, newer), {})).measure, "old");
-  assert.equal((await statement(ledgerOf(older, newer), { newestFirst: true })).measure, "new");
-  await assert.rejects(
-    statement(
-      ledgerOf(older, () => DOWN),
-      { toPosition: 1n },
-    ),
-    /upgrade/,
-  );
-  const checkpoint = { load() {}, save: assert.fail };
-  const watch = ledgerOf(() => ({ nextPosition: 9n })).watch({ actions: "pay", checkpoint });
-  await assert.rejects(watch.next(), /upgrade/);
 });
 
 test("a watch leaves a node that is cut off, and goes on behind what it has told", async () => {
@@ -132,21 +109,6 @@ test("chunks that do not fit are never joined", async () => {
     .watch({ checkpoint, follow: false })
     .next();
   assert.deepEqual(saved, [2]);
-});
-
-test("a gateway of 0.2.0 is asked again without the fields that it lacks", async (t) => {
-  t.mock.method(globalThis, "fetch", async (_, { body }) =>
-    body !== "{}"
-      ? Response.json({ message: `has no field \`${body.split('"')[1]}\`` }, { status: 400 })
-      : new Response('data: {"nextPosition": "3"}\n\n'),
-  );
-  const { watch } = Ledger.method;
-  const replies = new Gateway("a/a", "").call(
-    watch,
-    create(watch.input, { chunks: true, requests: true }),
-    "",
-  );
-  assert.equal((await replies.next()).value.nextPosition, 3n);
 });
 
 test("a signal ends a waiting call, and leaves a sent request in doubt", async () => {

@@ -52,7 +52,7 @@ test("wrong steps", async () => {
   await fails(pay("x", "1 EUR", { notAfter: new Date(0) }), c.Expired, /new request/);
   await fails(pay("x", "1 EUR", { notAfter: "2030-01-01T00:00:00" }), c.BadArgument, /zone/);
   await fails(pay("x", "1 EUR", { as: "ana" }), c.UnknownParty, /nearest is 'anna'/);
-  await operator("command", "keygen", "party", "zoe", "--out", path("zoe.key"));
+  await operator("command", "key", "new", "zoe", "--out", path("zoe.key"));
   const zoe = { as: "zoe", signers: [new c.KeyFile("zoe", path("zoe.key"))] };
   await fails(pay("x", "1 EUR", zoe), c.UnknownParty, /party add/);
   const { done } = await fails(pay("x", "0 EUR", { id: "zero" }), c.Rejected, /6: an amount above/);
@@ -82,15 +82,15 @@ test("profiles and certificates", async () => {
   const other = ["--institution-dir", path("other")];
   await operator(
     "command",
-    "keygen",
     "institution",
+    "keygen",
     "ville",
     "--origin",
     profile.origin,
     "--dir",
     path("other"),
   );
-  await operator("command", "keygen", "client", "lab", ...other, "--dir", path("other"));
+  await operator("command", "certificate", "new", "lab", ...other, "--dir", path("other"));
   const foreign = { cert: "other/client.crt", key: "other/client.key" };
   await fails(status("cert", foreign), c.CertificateError, /certificate new/);
   await fails(status("ca", { ca: ["other/ca.crt"] }), c.CertificateError, /"ca".*\.authorities/);

@@ -12,7 +12,7 @@ const chief = { cert: path("chief", "officer.crt"), key: path("chief", "officer.
 
 test("an officer's watch leaves another institution's node when the books are closed", async () => {
   const folders = ["--dir", path("chief"), "--institution-dir", path(third, "keys")];
-  await operator("command", "keygen", "client", "chief", "--officer", ...folders);
+  await operator("command", "certificate", "new", "chief", "--officer", ...folders);
   const [ledger, officer] = [await open(), await open(profileWith("chief", chief))];
   const voters = { as: `ledger.${first}`, signers: [`ledger.${second}`, `ledger.${third}`] };
   const set = (name, value) => ledger.submit("ledger", "setting_change", { name, value }, voters);

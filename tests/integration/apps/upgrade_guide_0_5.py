@@ -54,7 +54,7 @@ def story_without_gateways(bench, managers):
 
     story = Story(None, Path(bench.lab.folder), Path(bench.build), [])
     story.zone_override = story._zone = ZONE
-    story.lab("up", "--build", bench.build, "--zone", ZONE, "--apart", "--strict-reads",
+    story.lab("up", "--build", bench.build, "--zone", ZONE, "--apart",
               "--election-ms=3000", "--invitation-days=30", "--directory", "--requests",
               *(f"--manager={party}" for party in managers))
     bench.lab.load()

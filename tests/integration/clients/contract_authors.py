@@ -118,21 +118,6 @@ def needs_level(bench: harness.Bench, grown: str) -> None:
     euro = write(bench, "euro.rules", TEXT.replace("50 EUR", "50 €"))
     check("euros are written EUR" in bench.run("contract", "deploy", euro, code=1).stderr,
           "a mistake is told in the best words, whatever the level")
-    with open(bench.lab.path("genesis.json"), encoding="utf-8") as f:
-        description = {**json.load(f), "contracts": [grown]}
-    with open(bench.lab.path("other.json"), "w", encoding="utf-8") as f:
-        json.dump(description, f)
-    create = ["genesis", "new", "--from", f.name, "--out", bench.lab.path("other.bin")]
-    said = bench.run(*create, "--level", "1", code=2).stderr
-    check("needs level 2" in said and "--level 2" in said, f"a genesis of level 1: {said.strip()}")
-    bench.run(*create, "--level", "2")
-
-
-def takes_released(bench: harness.Bench, release: str) -> None:
-    """The current file stands for the newest version that the ledger can take."""
-    current = os.path.join(harness.ROOT, "contracts", "market.rules")
-    check(f"of release {release}" in bench.run("contract", "deploy", current).stderr,
-          f"contract deploy takes the contract of release {release}")
 
 
 def names_latest_release(bench: harness.Bench) -> None:
@@ -175,11 +160,8 @@ def test(bench: harness.Bench, args: object) -> None:
     upgrade(bench, old)
     if bench.level == 1:
         needs_level(bench, grown)
-        takes_released(bench, "0.1")
         bench.raise_level()
         bench.wait_migrated()  # a paused node would still report level 1
-        takes_released(bench, "0.2")
-        takes_released(bench, "0.3")
     names_latest_release(bench)
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")

@@ -152,7 +152,7 @@ def main(bench, args):
     """The indexes against a full scan."""
     harness.note(f"seed {args.seed}")
     draw = random.Random(args.seed)
-    d = District(bench, "--strict-reads")
+    d = District(bench, strict=True)
     index = bench.lab.path("ville", "data", "index")
     restart(d, "energie", 15, lambda: append(bench.lab.path("energie", "node.yaml"),
                                              "index_mib: 0\n"))

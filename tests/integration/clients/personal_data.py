@@ -117,7 +117,7 @@ def main(bench, args):
     """Subject access and erasure."""
     bench.build, bench.cli = os.path.abspath(bench.build), os.path.abspath(bench.cli)
     policies = args.level >= 3
-    d = District(bench, *["--strict-reads"] * policies)
+    d = District(bench, strict=policies)
     os.chdir(bench.folder)
     d.open_care()
     d.register("ville", LEA)

@@ -27,16 +27,19 @@ test "own fines" {
 
 
 def below_level_3(bench):
-    for name in "mandates", "documents", "care-office", "care":
-        done = bench.run("contract", "deploy", f"{RELEASED}/{name}.rules")
-    check("care.access was left out" in done.stderr, "level 2 leaves a policy out and says so")
+    for name in "mandates", "documents", "care-office":
+        bench.run("contract", "deploy", f"{RELEASED}/{name}.rules")
+    deploy = "contract", "deploy", f"{RELEASED}/care.rules"
+    check("concordat upgrade raise" in bench.run(*deploy, code=1).stderr,
+          "level 2 takes no contract with a read policy")
+    bench.run(*deploy, "--no-policy")
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access", code=1)
-    check("need feature level 3" in done.stderr, "and refuses an explicit one")
+    check("needs feature level 3" in done.stderr, "nor a policy alone")
 
 
 def vote_for_deployed_contract(bench):
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{CONTRACTS}/care.access", code=1)
-    check("for version 6, but care.pgb is at version 2" in done.stderr, "the version must match")
+    check("but care.pgb is at version 2" in done.stderr, "the version must match")
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access",
                      *key(bench, "ville"))
     check("sensitive data" in done.stderr and "the officers of" in done.stderr,
@@ -95,9 +98,8 @@ def founding(bench):
     write(bench, "transfer.access", POLICY)
     create = ("genesis", "new", "--from", write(bench, "lab/other.json", json.dumps(spec)),
               "--out", f"{bench.folder}/other.genesis")
-    check("has no table 'fine'" in bench.run(*create, "--level", "3", "--draft", code=2).stderr,
-          "a faulty policy stops a genesis at level 3")
-    check("left out" in bench.run(*create, "--level", "2").stderr, "but not at level 2")
+    check("has no table 'fine'" in bench.run(*create, code=2).stderr,
+          "a faulty policy stops a genesis")
 
 
 def main(bench, _options):

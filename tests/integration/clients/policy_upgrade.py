@@ -1,12 +1,11 @@
-"""A care ledger written by release 0.2 is raised and gets a read policy. The CLI of that release
-then reads, in every role, at least what it read before."""
+"""A care ledger as release 0.2 had it is raised and gets a read policy. Every role then reads at
+least what it read before."""
 import json
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
-import releases
 from district import CARE, CITY, OFFICE, District, claim, day
 from harness import check, equal
 from persons_town import lab_client
@@ -62,9 +61,6 @@ def contains(new, old):
 
 def main(bench, _args):
     """A read policy for a ledger of release 0.2."""
-    new, new_cli = bench.build, bench.cli
-    bench.build = releases.released("f2ea034")
-    old_cli = bench.cli = harness.lab_module.binary(bench.build, "concordat")
     d = District(bench)
     d.cosigned = False
     d.open_care(RELEASED)
@@ -78,20 +74,17 @@ def main(bench, _args):
         *(("row", "list", CARE, table) for table in ("budget", "awarded", "claim", "filing", "line",
                                                      "week", "monthly")),
         ("row", "list", "documents.care", "agreement"),
-        BALANCE, ("statement", "show", f"{CARE}/payable[agency]"), ("account", "check",),
-        ("ledger", "watch",),
+        BALANCE, ("statement", "show", f"{CARE}/payable[agency]"), ("account", "check"),
+        ("ledger", "watch"),
         *(("request", "explain", str(position)) for position in (claimed, rejected))]
-    before = read_all(old_cli, roles, commands)
+    before = read_all(bench.cli, roles, commands)
     answered = [job for job, lines in before.items() if lines]
     equal(set(sum(answered, ())), {*roles, *commands},
           f"every role and command has data: {len(answered)} of {len(before)} reads")
 
-    bench.build, bench.cli = new, new_cli
-    for node in bench.nodes:
-        releases.run_as(bench, node, new)
     bench.raise_level()
     bench.run("contract", "set-policy", CARE, f"{RELEASED}/care.access")
-    after = read_all(old_cli, roles, commands)
+    after = read_all(bench.cli, roles, commands)
     for job, lines in before.items():
         assert contains(after[job], lines), f"{job}:\n{lines}\nhas become\n{after[job]}"
     gained = {role for role in roles if after[role, BALANCE] and not before[role, BALANCE]}

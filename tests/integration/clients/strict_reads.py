@@ -254,7 +254,7 @@ def cost(d):
 
 def main(bench, _args):
     """Read policies and strict reads."""
-    d = District(bench, "--strict-reads")
+    d = District(bench, strict=True)
     d.open_care()
     claimed = d.cases("mother", KID)
     request_id = d.last.request_id

@@ -12,7 +12,6 @@ import time
 
 import harness
 import membership
-import releases
 from harness import check, note, wait_for
 from wall_clock import DAY, YEARS, Clock
 
@@ -143,14 +142,10 @@ class Visitor:
 
 
 def found(bench):
-    """By the first release; then its nodes are upgraded, and the ledger's level is raised."""
-    old = releases.released("144274c")
-    present, bench.build, bench.level = bench.build, old, 1
+    """At level 1, as by the first release; then the ledger's level is raised."""
+    bench.level = 1
     bench.up(3)
-    bench.build, bench.level = present, 2
-    bench.lab.facts["concordat"] = bench.cli
-    for name in bench.nodes:
-        releases.run_as(bench, name, present)
+    bench.level = 2
     bench.raise_level()
 
 

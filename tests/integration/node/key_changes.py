@@ -124,20 +124,17 @@ def listing(town):
 
 
 def jobs(town):
-    """A gateway that still has a registrar."""
-    bench, new = town.bench, Ed25519PrivateKey.generate()
+    """Jobs that change people lists need the party's signature."""
+    bench = town.bench
     people = b64(b"party,name,iban\nlea,Lea,NL91ABNA0417164300\n")
     store = {"options": {"contract": MEALS},
              "files": [{"name": "list.csv", "role": "list", "content": people}]}
-    orders = {"key-add": {"options": {"key": "ed25519:" + b64(public(new)), "purpose": "paper"}},
-              "key-revoke": {"options": {"key": "ed25519:" + b64(public(new))}},
-              "directory-store": store,
+    orders = {"directory-store": store,
               "directory-edit": {"options": {"contract": MEALS, "who": "lea", "set": "city=Albi"}},
               "directory-forget": {"options": {"contract": MEALS, "who": "lea", "force": "true"}}}
     folder = os.path.join(bench.folder, "lists")
     with Gateway(bench, "social", desk=bench.cli, profile=bench.lab.profile, directory=folder,
-                 registrar=bench.lab.path("social", "registrar.json"), managers=["nurse"],
-                 signed_changes=True, security_log_per_s=100) as gateway:
+                 managers=["nurse"]) as gateway:
         def session():
             request = Reader(town, "social").signed("nurse")
             return gateway.call("Persons/Open", {
@@ -161,8 +158,6 @@ def jobs(town):
         equal(set(os.listdir(folder)) - {".letterhead"}, {"@mailed"}, "no list has changed")
         for job in orders:
             equal(post(job, own).json()["exit"], 0, f"with her signature, {job} runs")
-        equal(re.findall(r"security: key-change who=nurse \S+ what=(\S+)", gateway.log()),
-              ["key-add", "key-revoke"], "the gateway logs her key changes")
 
 
 class Manager:
@@ -277,9 +272,9 @@ def invitations_by_managers(town):
     with Gateway(bench, **settings) as gateway:
         equal(Manager(town, gateway).post("invite").status, 404, "a registrar alone invites nobody")
     with Gateway(bench, **settings, invitations=[f"{PAY}=club.", f"{PAY}=town.c"],
-                 invitations_per_day=4, invitations_only=True) as gateway:
+                 invitations_per_day=4) as gateway:
         manager = Manager(town, gateway)
-        equal(manager.post("key-add").status, 404, "it can be kept from changing other keys")
+        equal(manager.post("key-add").status, 404, "it changes no other keys")
         for part in (list_newcomers, proposals, invitation_scope, invitation_states):
             part(town, manager)
     for more, words in (({"invitations": ["*"]}, "every contract"),
@@ -293,7 +288,8 @@ def invitations_by_managers(town):
 
 def main(bench, _args):
     """Invitations and key changes."""
-    bench.up(3, options=["--gateways", "--no-pages"], person_quota_mib=8, security_log_per_s=100)
+    bench.up(3, options=["--gateways", "--no-pages", f"--invitations={PAY}"],
+             security_log_per_s=100)
     town = Town(bench)
     for part in (invitation, expiry, listing, jobs, invitations_by_managers):
         part(town)

@@ -55,19 +55,14 @@ scripts += {
   'restart': [files('restart.py'), []],
   'restore': [files('restore.py'), []],
   'rolling_upgrade': [files('rolling_upgrade.py'), []],
-  'rolling_upgrade_0_2': [files('rolling_upgrade.py'), ['--release', '0.2']],
-  'rolling_upgrade_0_3': [files('rolling_upgrade.py'), ['--release', '0.3']],
-  'rolling_upgrade_0_4': [files('rolling_upgrade.py'), ['--release', '0.4']],
-  'rolling_upgrade_0_5': [files('rolling_upgrade.py'), ['--release', '0.5']],
   'scrub': [files('scrub.py'), []],
   'signed_snapshots': [files('signed_snapshots.py'), []],
   'slow_disk': [files('slow_disk.py'), []],
   'snapshot': [files('snapshot.py'), []],
   'stalled_nodes': [files('stalled_nodes.py'), []],
-  'state_migration': [files('state_migration.py'), []], # builds the released commit first
+  'state_migration': [files('state_migration.py'), []],
   'tiles': [files('tiles.py'), []],
   'timers': [files('timers.py'), []],
   'two_hosts': [files('two_hosts.py'), []],
-  'upgrade': [files('upgrade.py'), []], # builds the released commit first
   'void_blocks': [files('void_blocks.py'), []],
 }

@@ -15,7 +15,6 @@ import harness
 from consortium import (ORIGIN, PARTY, PATIENCE_S, Consortium, Institution, eventually,
                         new_addresses, parallel)
 
-PRUNING_LEVEL = 4
 HISTORY_DAYS, OBJECTION_DAYS = 400, 15
 INSTITUTIONS_MIN, INSTITUTIONS_MAX = 3, 5
 DEADLINE = ["--deadline", 60]
@@ -24,7 +23,6 @@ DEADLINE = ["--deadline", 60]
 @dataclass
 class Expected:
     """What the ledger holds. Recovery from an old backup takes it back."""
-    level: int
     payments: int = 0
     erased: int = 0  # records are erased in order, so this is the first unerased position
     first: int = 0  # the position of the first of a run of payments that are there to be erased
@@ -38,9 +36,7 @@ class Sequence:
     def __init__(self, ledger, seed, steps, pruning):
         self.ledger, self.random, self.steps = ledger, random.Random(seed), steps
         self.institutions = ledger.institutions
-        self.level_max = PRUNING_LEVEL if pruning else 3
-        self.expected = Expected(level=self.random.choice([2, 3, 4, 4] if pruning
-                                                          else [1, 2, 2, 3]))
+        self.expected, self.prunes = Expected(), pruning
         if pruning:
             ledger.preload_clock()
         self.backup = None  # the latest usable one, with what it holds
@@ -68,7 +64,7 @@ class Sequence:
 
     def found(self):
         names = ["town", "grid", "clinic", "bank"][:self.random.choice([3, 3, 4])]
-        self.ledger.found(names, self.expected.level)
+        self.ledger.found(names)
         for institution in self.institutions:
             self.ledger.start(institution.node)
         self.ledger.wait_healthy()
@@ -82,7 +78,7 @@ class Sequence:
         self.pay(self.daily, "--receipt", "first.receipt")
         for _ in range(self.steps):
             self.pay(self.daily)
-        return f"{len(names)} institutions at level {self.expected.level}"
+        return f"{len(names)} institutions"
 
     # ---- procedures ----
 
@@ -152,7 +148,7 @@ class Sequence:
 
     def rotate_signing_key(self):
         owner, party, key = self.home, PARTY, self.first_profile["parties"][PARTY]
-        if self.expected.level >= 2 and self.random.random() < 0.7:
+        if self.random.random() < 0.7:
             owner = self.anyone()
             party, key = f"ledger.{owner.name}", owner.governance_key
         signer = f"{owner.name}.clerk" if party == PARTY else owner.name
@@ -274,11 +270,8 @@ class Sequence:
         source, self.expected, cas = self.backup
         options = []
         for owner, known in zip(self.institutions, cas):
-            if owner.ca != known and self.expected.level >= 3:
+            if owner.ca != known:
                 options += ["--ca", f"{owner.name}={owner.ca}/ca.crt"]
-            elif owner.ca != known:  # below level 3 the rotation is lost with the other records
-                owner.ca = known
-                self.renew_client(owner)
         return source, options, f"{age} backup"
 
     def recover(self):
@@ -303,24 +296,14 @@ class Sequence:
         self.backup = None  # of the previous epoch
         return f"from {description}"
 
-    def raise_level(self):
-        self.expected.level += 1
-        signers = self.majority()
-        self.ledger.decide(signers, "upgrade", "raise", self.expected.level)
-        return f"to {self.expected.level}"
-
     def choose(self):
-        level, size = self.expected.level, len(self.institutions)
+        size = len(self.institutions)
         weights = {
             self.move_node: 2, self.rotate_signing_key: 1, self.back_up: 2, self.recover: 2,
-            self.raise_level: 6 if level == 1 else 2 * (level < self.level_max)}
-        # Level 1 lacks most of these, and its records cannot prove new node keys to a client.
-        if level >= 2:
-            weights |= {self.replace_node: 4, self.rotate_node_keys: 2,
-                        self.rotate_ca: 3, self.erase: 3,
-                        self.add_institution: 2 * (size < INSTITUTIONS_MAX),
-                        self.remove_institution: 3 * (size > INSTITUTIONS_MIN)}
-        if level >= PRUNING_LEVEL and self.ledger.days_ahead < 5 * 365:  # CAs expire
+            self.replace_node: 4, self.rotate_node_keys: 2, self.rotate_ca: 3, self.erase: 3,
+            self.add_institution: 2 * (size < INSTITUTIONS_MAX),
+            self.remove_institution: 3 * (size > INSTITUTIONS_MIN)}
+        if self.prunes and self.ledger.days_ahead < 5 * 365:  # CAs expire
             weights[self.prune] = 4 if self.expected.has_period else 15
         return self.random.choices(list(weights), list(weights.values()))[0]
 
@@ -377,7 +360,7 @@ class Sequence:
         for position in range(self.expected.first, self.expected.erased):
             self.ledger.run("erasure", "status", position, "--wait", PATIENCE_S,
                             profile=self.home.profile)
-        assert self.ledger.wait_healthy()["level"] == self.expected.level
+        self.ledger.wait_healthy()
 
     def verify_logs(self):
         """Faults that last too briefly for a client to meet them reliably."""
@@ -417,9 +400,9 @@ def run_sequence(bench, args, seed):
 
 
 def main(bench, args):
-    """Runs --count sequences of --steps procedures from --seed on, --jobs at a time. The seed also
-    chooses the initial level. With --keep, a failed sequence leaves its nodes and commands.log.
-    --pruning 1 goes up to level 4, lets years pass and prunes them."""
+    """Runs --count sequences of --steps procedures from --seed on, --jobs at a time.
+    With --keep, a failed sequence leaves its nodes and commands.log.
+    --pruning 1 lets years pass and prunes them."""
     if args.pruning and harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
     seeds = range(args.seed, args.seed + args.count)

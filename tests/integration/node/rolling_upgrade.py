@@ -1,7 +1,7 @@
-"""A cluster of an earlier release is upgraded node by node under load, and no request fails.
+"""A cluster of the previous release is upgraded node by node under load, and no request fails.
 
 Snapshots travel in both directions between the releases, and one node is downgraded on the way.
-Searches stay right, although releases before 0.5 do not maintain the row index.
+Searches stay right.
 """
 import json
 import os
@@ -16,9 +16,7 @@ import releases
 import transfer_load
 from harness import check, equal, wait_for
 
-# The commit and the feature level of each release.
-RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4),
-            "0.5": ("d9efa244", 5), "0.6": ("3bda9511", 5)}
+PREVIOUS_COMMIT, PREVIOUS_LEVEL = "3bda9511", 5
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
 NOTES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rolling_upgrade.rules")
@@ -73,7 +71,7 @@ def check_search(bench, name, owner, after):
 
 
 def roll_back_and_forth(bench, name, old, new):
-    """The old release changes rows beside an index that it may not know."""
+    """The old release changes rows meanwhile."""
     releases.run_as(bench, name, old)
     owner = assign_notes(bench)
     bench.run("contract", "list", "--node", name)  # it has applied that
@@ -116,11 +114,11 @@ def replace_all(bench, old, new, newest):
     releases.check_versions(bench, dict.fromkeys(bench.nodes, now), 0)
 
 
-def main(bench, args):
-    """A rolling upgrade from --release, and the raise to each later level."""
+def main(bench, _args):
+    """A rolling upgrade, and the raise to each later level."""
     newest = bench.level
-    commit, bench.level = RELEASES[args.release]
-    new, old = bench.build, releases.released(commit)
+    bench.level = PREVIOUS_LEVEL
+    new, old = bench.build, releases.released(PREVIOUS_COMMIT)
     bench.build = old
     bench.up(3, checkpoint_bytes=1 << 18, log_tail_bytes=1 << 16, log_segment_bytes=1 << 20)
     bench.build = new
@@ -146,4 +144,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, release="0.6")
+    harness.main(main, strict_reads=False)

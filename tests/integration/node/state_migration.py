@@ -1,8 +1,8 @@
-"""The state that the released build has written gets the newest layout while the nodes serve.
+"""The state of a ledger of level 1 gets the newest layout while the nodes serve.
 
 The ledger's level is raised; from then on each node makes its state again. Killed on the way, it
-goes on, and ends with the digests that the others have. The old build then refuses the state by
-name. With --records 5000000 --kills 20 it takes half an hour.
+goes on, and ends with the digests that the others have.
+With --records 5000000 --kills 20 it takes half an hour.
 """
 import json
 import os
@@ -11,7 +11,6 @@ import subprocess
 import time
 
 import harness
-import releases
 import transfer_load
 from harness import check, note, wait_for
 
@@ -74,17 +73,6 @@ def kill_one(bench, chance, within):
     bench.wait_well()
 
 
-def refused_by(bench, name, build):
-    """What an older release says of the state."""
-    done = subprocess.run([harness.lab_module.binary(build, "concordatd"), "--config",
-                           bench.lab.path(name, "node.yaml")], capture_output=True, text=True,
-                          timeout=60)
-    said = done.stderr.strip().splitlines()[-1]
-    named = "layout_" in said or said.endswith("a newer format")  # of the log, if that has grown
-    check(done.returncode != 0 and named and "damaged" not in done.stderr,
-          f"the old build refuses it by name: {said}")
-
-
 def set_room(bench, name, low_mib):
     """Starts a node with that threshold of its disk; 0: its own."""
     path, key = bench.lab.path(name, "node.yaml"), "disk_low_mib: "
@@ -97,25 +85,20 @@ def set_room(bench, name, low_mib):
 
 def main(bench, args):
     """From the released layout to the newest one."""
-    new, old = bench.build, releases.released(args.commit)
     seed = args.seed or random.randrange(1, 1 << 31)
     chance = random.Random(seed)
     print(f"seed {seed}")
-    bench.build = old
     bench.up(3)
-    bench.build = new
     fill(bench, args.records)
     for name in bench.nodes:
         bench.kill(name, 15)
-    bench.lab.facts["concordatd"] = harness.lab_module.binary(new, "concordatd")
-    bench.lab.save()
     full = bench.nodes[-1]
     for name in bench.nodes:
         set_room(bench, name, TEBIBYTE if name == full else 0)
     bench.leader()
     bench.run("account", "show", f"{transfer_load.CONTRACT}/wallet[nobody]", code=(0, 2))
     check(not any(MAKES in bench.log(name) for name in bench.nodes),
-          "until the level is raised the state stays as the old build can open it")
+          "until the level is raised the state keeps its layout")
     bench.raise_level()
     bench.wait_log(full, "the storage format migration waits for disk space")
     check(process_of(bench, full) is None, "a node without room goes on as it is")
@@ -129,18 +112,13 @@ def main(bench, args):
     wait_until(bench, lambda: all(is_done(bench, name) for name in bench.nodes))
     note(f"all nodes have the new layout after {time.time() - began:.0f} s")
     bench.run("erasure", "status", "1", "--wait", "3600", timeout=3700)
-    note("a request of the released build was erased meanwhile")
+    note("a request of level 1 was erased meanwhile")
     height, _ = bench.wait_level()
     check(height > 0, f"all nodes have the same digest at height {height}")
     bench.run("ledger", "audit", bench.nodes[0], timeout=3600)
     note("the audit finds nothing wrong")
-    bench.kill(bench.nodes[0], 15)
-    refused_by(bench, bench.nodes[0], old)
-    bench.start(bench.nodes[0])
-    bench.wait_well()
-    note("and has left it as it was")
 
 
 if __name__ == "__main__":
     # Level 1: founded by the first release.
-    harness.main(main, level=1, commit="144274c", records=20000, kills=2, seed=0)
+    harness.main(main, level=1, records=20000, kills=2, seed=0)

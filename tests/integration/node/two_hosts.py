@@ -44,7 +44,7 @@ class TwoHosts:
         """With its standard error."""
         return (self.folder / "commands.log").read_text().rpartition("\n$ ")[2]
 
-    def found(self, level: int) -> None:
+    def found(self) -> None:
         keygen = ["founding", "keygen", "--origin", ORIGIN, "--no-passphrase", "--officer", "anna"]
         for host in HOSTS:
             client, peer = (address.split(":")[1] for address in new_addresses())
@@ -58,7 +58,7 @@ class TwoHosts:
         self.ledger.run(*keygen, OUTSIDER, "--dir", OUTSIDER, "--no-node", "--party", "billing")
         members = [*HOSTS, OUTSIDER]
         self.ledger.run("founding", "join", *[f"{name}/{name}-founder.json" for name in members],
-                        "--zone", "Europe/Paris", "--level", level, "--strict-reads",
+                        "--zone", "Europe/Paris",
                         "--contract", f"{harness.ROOT}/contracts/transfer.rules")
         for name in members:
             self.ledger.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")
@@ -367,7 +367,7 @@ def layout_is_reported(t: TwoHosts) -> None:
 def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     t = TwoHosts(bench)
     try:
-        t.found(args.level)
+        t.found()
         if harness.sanitized(bench.build):
             harness.skip_part("wrong clocks", "a sanitizer and a clock both want to load first")
             for node in t.nodes.values():

@@ -19,6 +19,8 @@ node:
 gateway:
   listen: {listen}
   metrics: ~
+  invitations: [solar.roq]
+  directory: lists
   pages: none
   desk: {desk}
   institution_name: "Hôtel de ville: n° 1"
@@ -27,10 +29,9 @@ gateway:
 WRONG = [  # what is appended, and what the message says
     ("sever: x\n", "did you mean `server`?"),
     ("url: https://other.example\n", "also given in line 3"),
-    ("protections: maybe\n", "write true or false"),
     ("  institution_color: #7a1f3d\n", "in quotes if it starts with #"),
     ("\tsign_out_s: 60\n", "indent with spaces"),
-    ("  signed_change: true\n", "did you mean `signed_changes`?"),
+    ("  require_passkeys: true\n", "did you mean `require_passkey`?"),
     ("  sign_out_s: 30 min\n", "must be a number"),
     ("  origins: *\n", "in quotes"),
     ("other_gateways: {energy: https://e.example}\n", "these are energie, social, ville"),
@@ -82,15 +83,17 @@ def first_runs(op):
     op.run(text=op.right)
     equal(op.problems(), [], "the gateway's files are complete, and its registrar is registered")
     gateway = op.read("gateway/gateway.yaml")
-    for line in ("signed_changes: true", "require_passkey: true", "phone: 0536490000"):
-        check(line in gateway, f"gateway.yaml has {line}")
+    check("phone: 0536490000" in gateway and "job_failover" not in gateway,
+          "gateway.yaml has the settings, and trusts no other institution's node")
+    op.run(text=op.right + "  invitations_only: true\n  signed_changes: false\nprotections: off\n")
+    equal(op.read("gateway/gateway.yaml"), gateway, "the keys of release 0.6 are ignored")
     before = op.files()
     windows = op.right.replace("\n", "\r\n")
     for text in (op.right, windows, windows.encode("utf-8-sig"), windows.encode("utf-16"),
                  "---\n" + op.right.replace("\n", "  # note\n")):
         equal(op.run(text=text), "", "the same settings, saved in another way, change nothing")
     said = op.run("--dry-run", text=op.right + "  sign_out_s: 600\ntokens: {app: {}}\n")
-    check("- sign_out_s: 1800" in said and "certificate of app" in said, "a dry run previews")
+    check("+ sign_out_s: 600" in said and "certificate of app" in said, "a dry run previews")
     equal(op.files(), before, "and changes nothing")
 
 
@@ -100,7 +103,7 @@ def wrong_settings(op):
         said = op.run(text=op.right + wrong, code=2)
         check(f"settings.yaml:{line}: " in said and words in said, said.strip())
         equal(op.files(), before, "nothing has changed")
-    for key, words in ("signed_change", "did you mean `signed_changes`?"), ("zzz", "unknown key"):
+    for key, words in ("job_failovr", "did you mean `job_failover`?"), ("zzz", "unknown key"):
         said = op.run("--dry-run", text=f"{op.right}  {key}: true\n", code=2)
         check(f"settings.yaml:{line}: " in said and words in said, f"a dry run: {said.strip()}")
     check("as UTF-8" in op.run(text=op.right.encode("cp1252"), code=2), "Windows-1252 is refused")
@@ -212,7 +215,7 @@ def join_later(op):
 def main(bench, _args):
     """An institution's folder follows its settings and the ledger."""
     ledger = Consortium(bench.build, Path(bench.folder, "ledger"))
-    ledger.found(["ville", "energie", "social"], 3)
+    ledger.found(["ville", "energie", "social"])
     try:
         for institution in ledger.institutions:
             ledger.start(institution.node)

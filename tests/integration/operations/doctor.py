@@ -132,9 +132,9 @@ def healthy(it):
     check(any("backup was intact when it was read" in f["text"] for f in report),
           "the last check of the directory's backup is reported")
     off = " ".join(f["remedy"] for f in report if f["level"] == "off")
-    check("person_quota_mib" in off and "BACKUP_KEY" in off and "sign_out_s" in off,
+    check("BACKUP_KEY" in off and "require_passkey" in off and "person_quota_mib" not in off,
           "protections that are off are listed with their settings")
-    check("remedy: set `signed_changes: true`" in it.doctor().stdout, "also for people")
+    check("remove `require_passkey: false`" in it.doctor().stdout, "also for people")
 
 
 def configuration(it):
@@ -148,11 +148,6 @@ def configuration(it):
         it.names("gateway", "has no metrics")
     with it.edited(it.gateway, it.metrics, it.bench.lab.node("ville")["metrics"]):
         it.names("gateway", "the metrics of another service or ledger")
-    with it.edited(it.gateway, "pages: none\n", f"pages: {it.home}/site\n"):
-        (it.home / "site").mkdir()
-        it.write("site/index.html", "<title>Ville</title>")
-        with it.edited(it.gateway, "registrar:", "#"):
-            it.names("sign-up", "needs a registrar")
     it.names("clock", "ahead of", before=it.shifted(600))
 
 
@@ -357,8 +352,7 @@ def outages(it):
 
 
 def main(bench, _args):
-    bench.level = 3
-    bench.up(3, 3000, ["--gateways", "--no-pages", "--metrics"])
+    bench.up(3, 3000, ["--gateways", "--invitations=solar.roquefort", "--no-pages", "--metrics"])
     it = Installation(bench)
     for part in (healthy, configuration, credentials, stored_data, proxies, renewal, foreign_backup,
                  partners_trouble, outages):

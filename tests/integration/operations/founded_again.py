@@ -12,6 +12,7 @@ import shutil
 import struct
 import time
 
+import earlier_genesis
 import faulty
 import fixtures
 import harness
@@ -45,17 +46,9 @@ def found_again(bench, level):
     for name in bench.nodes:
         bench.kill(name, 15)
         shutil.rmtree(bench.lab.path(name, "data"))
-    genesis, sig = bench.lab.path("genesis.bin"), bench.lab.path("genesis.sig")
-    os.unlink(sig)
+    genesis = bench.lab.path("genesis.bin")
     bench.run("genesis", "new", "--from", bench.lab.path("genesis.json"), "--out", genesis)
-    sign = [["genesis", "sign", genesis, "--institution", name, "--sig", sig, "--key",
-             bench.lab.path(name, "keys", "governance.key")] for name in bench.nodes]
-    if level == 1:
-        said = bench.run(*sign[0], code=1).stderr
-        check("contradict" in said, "level 1: whoever signs the second founding is warned")
-        sign = [[*command, "--never-ran"] for command in sign]
-    for command in sign:
-        bench.run(*command)
+    earlier_genesis.main(level, "lax", bench.lab.folder)
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)
     profile["ledger_id"] = json.loads(bench.run("genesis", "show", genesis).stdout)["ledger_id"]

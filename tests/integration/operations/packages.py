@@ -23,7 +23,8 @@ def installed(bench):
     there = {os.path.relpath(os.path.join(folder, name), target)
              for folder, _, names in os.walk(target) for name in names}
     prefix = next(name for name in there if name.endswith("bin/concordat"))[:-len("bin/concordat")]
-    for name in ("bin/concordatd", "bin/concordat-verify", "share/concordat/contracts/solar.rules",
+    for name in ("bin/concordatd", "bin/concordat-verify",
+                 "share/concordat/contracts/community.rules",
                  "share/man/man1/concordat-submit.1", "share/man/man5/concordat-node.yaml.5",
                  "share/man/man8/concordatd.8", "share/bash-completion/completions/concordat",
                  "share/zsh/site-functions/_concordat", "share/doc/concordat/examples/node.yaml",

@@ -70,10 +70,10 @@ def typed(c, pin, *words):
     return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), screen.decode()
 
 
-def found(c, token, level):
+def found(c, token):
     token.generate("council")
     options = ["--pkcs11", token.uri(), "--pkcs11", "governance=" + token.uri("council")]
-    c.found(["hall", "grid", "care"], level,
+    c.found(["hall", "grid", "care"],
             keys_options=lambda name: options if name == "hall" else [])
     for institution in c.institutions:
         c.start(institution.node)
@@ -173,7 +173,7 @@ def main(bench, args):
     c = Consortium(args.build, os.path.join(bench.folder, "consortium"))
     try:
         token = Token(c.folder)
-        found(c, token, args.level)
+        found(c, token)
         for step in (vote, rotate, person, prompts, mistakes):
             step(c, token)
     finally:

@@ -74,14 +74,6 @@ def main(bench: Any, _: Any) -> None:
         gateway = Gateway(bench)  # not started: the way to the machine's
         gateway.port = int(wait_for(lambda: re.search(
             r"listening on \S+:(\d+) ", machine.run(*journal).stdout), "it listens")[1])
-        bench.run("key", "new", "lea", "--out", bench.lab.path("new.key"))
-        answer = gateway.ask(
-            "POST", "/desk/key-add",
-            {"content-type": "application/json", **Caller(town, gateway).open("lea").headers()},
-            json.dumps({"options": {"key": town.read("new.key.pub").decode().strip()}}))
-        assert answer.status == 200 and answer.json()["exit"] == 0, answer
-        town.profile["parties"]["lea"] = "new.key"
-        check(Caller(town, gateway).open("lea").session, "its desk has added a key that counts")
         answer = gateway.ask(
             "POST", "/desk/party-export",
             {"content-type": "application/json", **Caller(town, gateway).open("lea").headers()},

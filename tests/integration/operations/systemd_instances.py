@@ -71,7 +71,7 @@ def configure(machine, name, options=""):
 def rehearse(bench, machine, real, address):
     """Leaves the instance `care` as it found it."""
     trial = Consortium(bench.build, Path(bench.folder, "trial"))
-    trial.found(NAMES, bench.level, keys_options=lambda name: ["--trial"])
+    trial.found(NAMES, keys_options=lambda name: ["--trial"])
     settings = (f"server: local\ninstance: care\nnode: {{metrics: ~}}\nurl: http://{address}\n"
                 f"gateway: {{listen: '{address}', metrics: ~, pages: none,"
                 " desk: /usr/bin/concordat}\n")
@@ -224,8 +224,8 @@ def main(bench, args):
         raise Skip("a machine in a folder needs root and systemd-nspawn (systemd-container)")
     ledger = Consortium(bench.build, Path(bench.folder, "ledger"))
     addresses = {name: new_addresses()[0] for name in NAMES}
-    ledger.found(NAMES, args.level, lambda name: ["--data", f"/var/lib/concordat@{name}",
-                                                  "--gateway", f"http://{addresses[name]}"])
+    ledger.found(NAMES, lambda name: ["--data", f"/var/lib/concordat@{name}",
+                                      "--gateway", f"http://{addresses[name]}"])
     machine = Machine(os.path.join(bench.folder, "machine-" + uuid.uuid4().hex[:8]))
     try:
         machine.boot(f"--overlay-ro=/usr:{install(bench, machine)}:/usr")

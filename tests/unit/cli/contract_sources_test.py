@@ -423,7 +423,7 @@ def test_every_command_expands():
     run("check", "a.access")
     has(run("show", "src/a.rules", "--rights").stdout, "the office")
     has(run("run", "src/a.rules", "e.jsonl").stdout, '"end":"accepted"')
-    has(run("request", "explain", "src/a.rules", "e.jsonl", "1").stdout, "accepted")
+    has(run("explain", "src/a.rules", "e.jsonl", "1").stdout, "accepted")
     has(run("schema", "src/a.rules").stdout, "pay")
     has(run("new", "src/a.rules", "--settings", "s.yaml", "--out", "o.rules").stdout, "2.00 EUR")
     equal(run("check", "o.rules").stderr, "")

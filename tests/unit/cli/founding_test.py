@@ -162,7 +162,7 @@ def description(folder, contract=None):
 
 def create(folder, out, code=0):
     return run("genesis", "new", "--from", f"{folder}/genesis.json", "--out", f"{folder}/{out}",
-               "--level", "1", code=code)
+               code=code)
 
 
 def contracts_are_tried(folder):
@@ -176,45 +176,11 @@ def contracts_are_tried(folder):
     check("no node will start" in create(folder, "bad.bin"), "one whose example fails is told")
 
 
-def founded_twice(folder):
-    """At level 1 heads name no ledger, so a trial's would contradict those of the real one."""
-    os.makedirs(folder)
-    description(folder)
-    create(folder, "trial.bin")
-    create(folder, "real.bin")
-    sign = ["--institution", "ville", "--key", f"{folder}/ville/governance.key"]
-
-    def signing(name, code=0, *more):
-        return run("genesis", "sign", f"{folder}/{name}.bin", *sign, "--sig",
-                   f"{folder}/{name}.sig", *more, code=code)
-
-    signing("trial")
-    signing("trial")
-    said = signing("real", 1)
-    check("new keys" in said and "--never-ran" in said, f"a second ledger is refused: {said}")
-    check(not os.path.exists(f"{folder}/real.sig"), "and not signed")
-    with open(f"{folder}/genesis.json", encoding="utf-8") as f:
-        spec = f.read()
-    with open(f"{folder}/genesis.json", "w", encoding="utf-8") as f:
-        f.write(spec.replace(ORIGIN, ORIGIN + "/other"))
-    create(folder, "other.bin")
-    signing("other")
-    with open(f"{folder}/genesis.json", "w", encoding="utf-8") as f:
-        f.write(spec)
-    signing("real", 0, "--never-ran")
-    signing("trial", 1)
-    for n in NAMES:
-        run("node", "keygen", n, "--institution-dir", f"{folder}/{n}", "--dir", f"{folder}/{n}",
-            "--force")
-    create(folder, "fresh.bin")
-    signing("fresh")
-    os.rename(f"{folder}/ville/governance.key.signed", f"{folder}/note")
-    os.mkdir(f"{folder}/ville/governance.key.signed")
-    check("warning" in signing("fresh"), "where no note can be kept, there is a warning")
-
-
 def shown(folder):
     """Each thing that a signature covers is in the JSON, beside what was there before."""
+    os.makedirs(folder)
+    description(folder)
+    create(folder, "fresh.bin")
     doc = json.loads(run("genesis", "show", f"{folder}/fresh.bin", cwd=folder))
     check(doc["contracts"] == 1 and doc["parties"][0]["keys"] == 1 and
           doc["institutions"][0]["ca_certificates"] == 1, "what scripts read is as it was")
@@ -228,38 +194,30 @@ def shown(folder):
 
 
 def levels(folder):
-    """New ledgers begin at level 5, which is finished: asking for a draft leaves no mark."""
-    def made(*options, **members):
-        with open(f"{folder}/genesis.json", encoding="utf-8") as f:
-            spec = json.load(f)
-        with open(f"{folder}/level.json", "w", encoding="utf-8") as f:
-            json.dump({**spec, **members}, f)
-        run("genesis", "new", "--from", "level.json", "--out", "level.bin", *options, cwd=folder)
+    """New ledgers have strict reads and level 5, which is finished: --draft leaves no mark."""
+    def made(*options):
+        run("genesis", "new", "--from", "genesis.json", "--out", "level.bin", *options, cwd=folder)
         doc = json.loads(run("genesis", "show", "level.bin", cwd=folder))
-        return doc["level"], doc["draft"]
+        return doc["level"], doc["draft"], doc["strict_reads"]
 
-    def sign(name):
-        run("genesis", "sign", f"{name}.bin", "--institution", "energie", "--key",
-            "energie/governance.key", "--sig", f"{name}.sig", cwd=folder)
+    def sign(name, genesis, code=0):
+        with open(f"{folder}/{name}.bin", "wb") as f:
+            f.write(genesis)
+        return run("genesis", "sign", f"{name}.bin", "--institution", "energie", "--key",
+                   "energie/governance.key", "--sig", f"{name}.sig", cwd=folder, code=code)
 
-    check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
-    check(made("--draft") == made(level=5, draft=True) == (5, False), "--draft is passed over")
-    check(made("--level", "4") == (4, False), "level 4 is there for founders on release 0.4")
-    check(made() == (5, False), "a description of the first release founds at level 5")
-    for options, told in ((["--level", "2"], False), ([], True)):
-        said = run("genesis", "new", "--from", "level.json", "--out", "told.bin", *options,
-                   cwd=folder)
-        check(("level: 1" in said) == told, "the level is explained only when it is the default")
-    check("1 to 5" in run("genesis", "new", "--from", "level.json", "--level", "6", "--draft",
-                          cwd=folder, code=2), "an unknown level")
-    sign("level")
+    check(made("--draft") == made() == (5, False, True), "the current level, with strict reads")
     with open(f"{folder}/level.bin", "rb") as f:
-        marked = f.read().replace(b"\2\0\0\0\5\0", b"\2\0\0\0\5\1", 1)  # version, level, draft
-    with open(f"{folder}/draft.bin", "wb") as f:
-        f.write(marked)
+        genesis = f.read()
+    head = b"\2\0\0\0\5\0"  # version, level, draft
+    sign("level", genesis)
+    sign("draft", genesis.replace(head, b"\2\0\0\0\5\1", 1))
     said = run("founding", "show", f"{folder}/draft.bin")
     check("level 5" in said and "DRAFT" in said, "a document that bears the mark keeps it")
-    sign("draft")  # a second ledger with these keys: heads say of which ledger they are
+    lax = genesis.replace(b"\0\0\0\2\0\0\0\x0d\1strict_reads", b"\0\0\0\1")
+    for name, earlier in ("old", genesis.replace(head, b"\2\0\0\0\4\0", 1)), ("lax", lax):
+        check("make the genesis again" in sign(name, earlier, code=2),
+              f"an earlier release's genesis is not signed: {name}")
 
 
 def found(folder, secret):
@@ -290,10 +248,9 @@ def found(folder, secret):
         *join, "twin/founding/twin-founder.json", cwd=folder, code=2), "nor one address two nodes")
     check("unknown command 'proposal new institution'" in run(
         "proposal", "new", "institution", "remove", "twin", code=2), "the unknown word is named")
-    run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
-    check([json.loads(run("genesis", "show", name, cwd=folder))["level"]
-           for name in ("first.bin", "genesis.bin")] == [1, 5], "level 5, unless it is told")
+    doc = json.loads(run("genesis", "show", "genesis.bin", cwd=folder))
+    check((doc["level"], doc["strict_reads"]) == (5, True), "the current level, with strict reads")
     fingerprint = re.search(r"^  ((?:[0-9a-f]{4} ?){8})$", ville, re.M).group(1)
     check(fingerprint in out, "the fingerprint of a file is that of its part of the document")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
@@ -454,7 +411,6 @@ def main():
         requests(folder)
         secret = passphrases(folder)
         contracts_are_tried(f"{folder}/tried")
-        founded_twice(f"{folder}/twice")
         shown(f"{folder}/twice")
         levels(f"{folder}/twice")
         found(f"{folder}/found", secret)

@@ -69,9 +69,6 @@ def main():
                            ("man5/concordat-node.yaml.5", "election_timeout_ms (default: 1000)"),
                            ("man1/concordat.1", "CONCORDAT_PROFILE")):
             check(f"'{word}' is in {page}", word in read(os.path.join(folder, page)), True)
-    check("the default level, as deploy/lab of release 0.2 parses it",
-          re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "new")),
-          ["5"])
     return 1 if failures else 0
 
 

@@ -85,7 +85,7 @@ def test_help():
     code, out, err = run("--help")
     check("help of a group", (code, "contract explain" in out, err), (0, True, ""))
     code, out, err = run("chek", "x")
-    check("an unknown second word", (code, out, "'rules chek'" in err, "contract check" in err),
+    check("an unknown second word", (code, out, "'contract chek'" in err, "contract check" in err),
           (2, "", True, True))
     check("-h", run("check", "-h")[1], run("check", "--help")[1])
 

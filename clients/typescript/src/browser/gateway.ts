@@ -1,7 +1,6 @@
 /** The way to a node through concordat-gateway: JSON by fetch, and server-sent events. */
 import { type DescMethod, fromJsonString, type Message, toJsonString } from "@bufbuild/protobuf";
 import { type Channel, Miss, missOf, type Replies, statusMiss } from "../link.js";
-import { fieldRefusedByGateway } from "../older-nodes.js";
 
 /** Connect's names of the gRPC statuses that the library tells apart; 2 is UNKNOWN. */
 const STATUS: Record<string, number> = {
@@ -106,16 +105,6 @@ export class Gateway implements Channel {
     if (response.ok) return response;
     const told: Failure | null = await response.json().catch(() => null);
     const error = { message: `HTTP ${response.status}`, ...told };
-    const field = fieldRefusedByGateway(error.message);
-    const value = field && Reflect.get(input, field);
-    if (field && (value === true || value?.length > 0)) {
-      return this.#post(
-        method,
-        { ...input, [field]: value === true ? false : [] },
-        session,
-        signal,
-      );
-    }
     throw failure(error, (name) => response.headers.get(name) ?? undefined);
   }
 

@@ -192,7 +192,7 @@ def city_imports_its_case(bench, story):
 def main(bench, _args):
     current, bench.build = bench.build, releases.released(RELEASE_0_4)
     bench.cli = harness.lab_module.binary(bench.build, "concordat")
-    bench.level = harness.lab_module.default_level(bench.cli)
+    bench.level = harness.CURRENT_LEVEL
     bench.strict_reads = True
     bench.up(3, election_ms=3000)
     tree = Path(bench.folder, "release")

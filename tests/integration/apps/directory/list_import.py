@@ -277,7 +277,7 @@ def rejected_list(bench):
 
 
 def main(bench, _args):
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
     for part in (repetitions, skipped_rows, replaced_rows, other_events, corrected_files, tax_roll,
                  workbooks, lists_of_transfers, rejected_list):

@@ -318,7 +318,7 @@ def other_signers(c):
 
 
 def main(bench, _args):
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     rhone = Operation(bench, "rhone")
     for part in settling, calendar, corrections, spot, pairs, years_ahead:
         part(rhone)

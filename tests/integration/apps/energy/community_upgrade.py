@@ -135,7 +135,7 @@ def corrects_key_backwards(c):
 def main(bench, _args):
     current, bench.build = bench.build, releases.released(RELEASE_0_4)
     bench.cli = harness.lab_module.binary(bench.build, "concordat")
-    bench.level = harness.lab_module.default_level(bench.cli)
+    bench.level = harness.CURRENT_LEVEL
     bench.up(3, election_ms=3000)
     twin, kept, days = (DayCommunity(bench, f"test.{name}") for name in ("twin", "kept", "days"))
     for c in twin, kept, days:

@@ -573,7 +573,7 @@ def follow_guide(c: Office) -> None:
 
 
 def main(bench: Any, _args: Any) -> None:
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     hill = Office(bench, "hill", "--price=0.12", "--shares=ledger")
     dale = Office(bench, "dale", "--price=0.12", "--shares=operator")
     moor = Office(bench, "moor", "--seller=producers")

@@ -143,7 +143,7 @@ def invitations(bench, c):
 
 def main(bench, args):
     readings = real_october() if args.data == "real" else SMALL
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     mistyped_price(bench)
     selling_producers(bench)
     first = first_community(bench, readings)

@@ -354,7 +354,7 @@ def change_of_seller(c):
 
 
 def main(bench, _):
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     c = Lyon(bench)
     c.set_up()
     closing(c)

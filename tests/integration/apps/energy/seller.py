@@ -171,7 +171,7 @@ def switch_to_operator(c):
 def main(bench, args):
     source = real if args.data == "real" else generated
     readings = source()
-    bench.up(3, election_ms=3000, options=["--strict-reads"])
+    bench.up(3, election_ms=3000)
     monthly = by_month(bench, readings)
     quarterly = by_quarter(bench, source())
     if args.data != "real":

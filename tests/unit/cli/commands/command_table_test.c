@@ -27,17 +27,17 @@ static void wrong_use_is_two(void **state)
     assert_int_equal(call(NULL, NULL, NULL, NULL), EXIT_USAGE);
     assert_int_equal(call("nothing", NULL, NULL, NULL), EXIT_USAGE);
     assert_int_equal(call("contract", NULL, NULL, NULL), EXIT_USAGE);
-    assert_int_equal(call("balance", NULL, NULL, NULL), EXIT_USAGE);
-    assert_int_equal(call("balance", "x", "--colour", NULL), EXIT_USAGE);
-    assert_int_equal(call("balance", "x", "--node", NULL), EXIT_USAGE);
-    assert_int_equal(call("balance", "no-slash", NULL, NULL), EXIT_USAGE);
+    assert_int_equal(call("account", "show", NULL, NULL), EXIT_USAGE);
+    assert_int_equal(call("account", "show", "x", "--colour"), EXIT_USAGE);
+    assert_int_equal(call("account", "show", "x", "--node"), EXIT_USAGE);
+    assert_int_equal(call("account", "show", "no-slash", NULL), EXIT_USAGE);
     assert_int_equal(call("status", "--json=1", NULL, NULL), EXIT_USAGE);
     assert_int_equal(call("status", "--profile", "/nowhere/p.json", NULL), 3);
-    assert_int_equal(call("statement", "a/b", "--limit=0", NULL), EXIT_USAGE);
-    assert_int_equal(call("outcome", "a", "12", NULL), EXIT_USAGE);
-    assert_int_equal(call("rules", "check", "/nowhere/x.rules", NULL), EXIT_USAGE);
+    assert_int_equal(call("statement", "show", "a/b", "--limit=0"), EXIT_USAGE);
+    assert_int_equal(call("request", "show", "a", "12"), EXIT_USAGE);
+    assert_int_equal(call("contract", "check", "/nowhere/x.rules", NULL), EXIT_USAGE);
     assert_int_equal(call("version", NULL, NULL, NULL), EXIT_DONE);
-    assert_int_equal(call("rules", "check", "--help", NULL), EXIT_DONE);
+    assert_int_equal(call("contract", "check", "--help", NULL), EXIT_DONE);
 }
 
 static void every_command_explains_itself(void **state)
