@@ -97,10 +97,13 @@ static const char *deploy_delivered(const struct checker *k, const struct templa
     const char *file = k->target->file;
     const char *slash = file == NULL ? NULL : strrchr(file, '/');
     const int folder = slash == NULL ? 0 : (int)(slash + 1 - file);
+    const char *name = source->release == NULL ? source->name
+                                               : arena_printf(k->arena, "released/%s/%s",
+                                                              source->release, source->name);
     const char *path =
-        arena_printf(k->arena, "%.*s%s.rules", folder, slash == NULL ? "" : file, source->name);
+        arena_printf(k->arena, "%.*s%s.rules", folder, slash == NULL ? "" : file, name);
     if (file == NULL || access(path, R_OK) != 0) {
-        path = arena_printf(k->arena, "%s/%s.rules", CONCORDAT_CONTRACTS, source->name);
+        path = arena_printf(k->arena, "%s/%s.rules", CONCORDAT_CONTRACTS, name);
     }
     return fit_deploy_command(k->target, path, k->arena);
 }
@@ -121,8 +124,10 @@ static const char *command_to_upgrade(const struct checker *k, const struct rule
     const struct rules_facts *f = rules_program_facts(deployed);
     const struct template_source *unchanged = template_by_hash(template_hash(f->text, k->arena));
     struct template_header header;
-    if (unchanged != NULL) {
-        return deploy_delivered(k, unchanged);
+    for (size_t i = 0; unchanged != NULL && i < TEMPLATES_CURRENT; i++) {
+        if (strcmp(TEMPLATES[i].name, unchanged->name) == 0) {
+            return deploy_delivered(k, &TEMPLATES[i]);
+        }
     }
     if (template_header_read(f->text, k->arena, &header) && header.delivered && !header.edited) {
         return fit_upgrade_command(header.name, f->contract, k->arena);
@@ -224,6 +229,28 @@ static bool is_downgrade(const struct checker *k, const struct rules_program *la
            header.delivered && header.version > next->version;
 }
 
+/* Names the released files between the ledger's version and this delivered file, oldest first. */
+static void note_skipped_versions(struct checker *k, long long deployed)
+{
+    const struct rules_facts *next = rules_program_facts(k->program);
+    const struct template_source *source = template_by_hash(template_hash(next->text, k->arena));
+    const char *reason =
+        arena_printf(k->arena, "it replaces version %lld, and the ledger has version %lld",
+                     (long long)next->replaces, deployed);
+    note(k, reason, NULL);
+    for (long long version = deployed + 1; source != NULL && version <= next->replaces; version++) {
+        const char *heading = arena_printf(k->arena, "\ncontract %.*s version %lld ",
+                                           BYTES_ARG(next->contract), version);
+        const struct template_source *s = template_earlier(source);
+        while (s != NULL && memmem(s->text.data, s->text.size, heading, strlen(heading)) == NULL) {
+            s = template_earlier(s);
+        }
+        if (s != NULL) {
+            note(k, reason, deploy_delivered(k, s));
+        }
+    }
+}
+
 static err check_succession(struct checker *k)
 {
     const struct rules_facts *next = rules_program_facts(k->program);
@@ -237,10 +264,7 @@ static err check_succession(struct checker *k)
     TRY(load(k, own, &last));
     const long long version = rules_program_facts(last.programs[0])->version;
     if (next->replaces > version) {
-        note(k,
-             arena_printf(k->arena, "it replaces version %lld, and the ledger has version %lld",
-                          (long long)next->replaces, version),
-             NULL);
+        note_skipped_versions(k, version);
     } else if (failed(rules_successor_check(last.programs[0], k->program, &mismatch))) {
         note(k, mismatch.text, NULL);
     } else if (is_downgrade(k, last.programs[0])) {
