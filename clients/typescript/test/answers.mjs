@@ -5,7 +5,6 @@ import { test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import * as c from "concordat";
 import { BodySchema, EnvelopeSchema, Ledger, Wait } from "concordat/proto/ledger";
-import { Gateway } from "./node_modules/concordat/dist/browser/gateway.js";
 import { BaseLedger } from "./node_modules/concordat/dist/ledger.js";
 import { Link, Miss } from "./node_modules/concordat/dist/link.js";
 

@@ -149,7 +149,7 @@ def follow_the_ledger(op):
     equal(op.read("gateway/ville.crt"), op.read("ca-2/ca.crt"), "the gateway trusts the new CA")
     eventually(lambda: equal(op.problems(), [], "old and new credentials work after a rotation"))
     key = op.read("gateway/registrar/officer.key.pub").strip()
-    op.run(text=op.right + "registrar: none\n")
+    op.run(text=op.right.replace("  invitations: [solar.roq]\n", ""))
     keys = ledger.run("key", "list", "ledger.ville.desk", profile=ville.profile)
     check(key not in keys and "registrar" not in op.read("gateway/gateway.yaml")
           and not (op.folder / "gateway/registrar").exists(),

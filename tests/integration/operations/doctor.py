@@ -128,7 +128,8 @@ def healthy(it):
     report = json.loads(it.doctor("--json").stdout)["findings"]
     equal({f["part"] for f in report if f["level"] == "ok"},
           {"profile", "peers", "ledger", "clock", "node", "backups", "registrar", "tokens",
-           "gateway", "proxy", "lists"}, "every part of a healthy installation is tried")
+           "gateway", "proxy", "lists", "invitations"},
+          "every part of a healthy installation is tried")
     check(any("backup was intact when it was read" in f["text"] for f in report),
           "the last check of the directory's backup is reported")
     off = " ".join(f["remedy"] for f in report if f["level"] == "off")
