@@ -41,7 +41,9 @@ PROGRAMS = {
 
 
 def sources():
-    base = set(glob.glob(ROOT + "/lib/base/*.c")) - {ROOT + "/lib/base/version.c"}  # the build writes its text
+    # The build writes the text of the one, and the other needs a library.
+    base = set(glob.glob(ROOT + "/lib/base/*.c")) - {f"{ROOT}/lib/base/{name}.c"
+                                                     for name in ("version", "crc32c")}
     return sorted(list(base) + glob.glob(ROOT + "/rules/**/*.c", recursive=True)
                   + [f"{ROOT}/lib/crypto/{name}.c"
                      for name in ("sha256", "sha256_blocks", "openssl", "secret")])

@@ -49,8 +49,8 @@ static void standard_vectors(void **state)
     assert_int_equal(crc32c(0, NULL, 0), 0);
 }
 
-/* Every size and alignment, every byte value: both ways agree with the definition, and a checksum
- * can be continued anywhere. */
+/* Every size and alignment, every byte value: it agrees with the definition, and a checksum can
+ * be continued anywhere. */
 static void agrees_with_the_definition(void **state)
 {
     uint8_t data[600];
@@ -63,7 +63,6 @@ static void agrees_with_the_definition(void **state)
         for (size_t size = 0; size + from <= sizeof data; size += 1 + size / 40) {
             uint32_t want = by_definition(x, data + from, size);
             assert_int_equal(crc32c(x, data + from, size), want);
-            assert_int_equal(crc32c_portable(x, data + from, size), want);
             size_t half = size / 3;
             uint32_t first = crc32c(x, data + from, half);
             assert_int_equal(crc32c(first, data + from + half, size - half), want);
@@ -73,7 +72,7 @@ static void agrees_with_the_definition(void **state)
         for (size_t at = 0; at < 8; at++) {
             uint8_t one[8] = {0};
             one[at] = (uint8_t)byte;
-            assert_int_equal(crc32c_portable(0, one, 8), by_definition(0, one, 8));
+            assert_int_equal(crc32c(0, one, 8), by_definition(0, one, 8));
         }
     }
 }
