@@ -55,7 +55,8 @@ static void find_path_owner(const struct folder *folder, const char *path, char 
     }
 }
 
-/* A job gets its list from the gateway, which cannot tell a resident's job about a handover. */
+/* A job has the contract's whole folder. Whoever is not the issuer gets her list only for their own
+ * documents, which have no more of it than the caller may read. */
 static bool may_use_stored(const struct loading *l)
 {
     const struct issuer_list_request *r = l->request;
@@ -63,11 +64,8 @@ static bool may_use_stored(const struct loading *l)
     if (r->path != NULL || !r->folder->in_job) {
         return access(r->folder->path, X_OK) == 0;
     }
-    if (caller == NULL) {
-        return false;
-    }
-    const bool is_resident = !rules_declares_party(law_today(r->law), bytes_text(caller));
-    return strcmp(caller, r->issuer) == 0 || (is_resident && in_force_is_inherited(&l->list));
+    return caller != NULL && (strcmp(caller, r->issuer) == 0 ||
+                              (r->addressee != NULL && strcmp(caller, r->addressee) == 0));
 }
 
 static bool acts_as(const struct loading *l, const char *party)

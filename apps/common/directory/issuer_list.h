@@ -18,6 +18,8 @@ struct issuer_list_request {
     const char *path;
     /* If not NULL, the result may have only this party and the issuer. */
     const char *only;
+    /* If not NULL, all that the command writes is addressed to this party. */
+    const char *addressee;
     bool dry_run; /* keeps no version */
 };
 

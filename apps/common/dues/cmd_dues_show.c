@@ -67,6 +67,7 @@ static int load_list_of(struct showing *s, const char *issuer)
                                                 .issuer = issuer,
                                                 .path = b->settings.people,
                                                 .only = s->party,
+                                                .addressee = s->party,
                                                 .dry_run = true};
     issuer_list_done(&s->list);
     s->issuer = issuer;

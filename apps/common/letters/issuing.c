@@ -11,6 +11,7 @@
 #include "apps/formats/document/mail.h"
 #include "base/require.h"
 #include "cli/common/findings_report.h"
+#include "cli/common/option_values.h"
 #include "cli/common/unsigned.h"
 #include "input/json_access.h"
 #include "input/plain_text.h"
@@ -100,6 +101,14 @@ static err open_archive(struct issuing *run)
     return err_ok();
 }
 
+/* NULL unless the command line selects exactly one recipient. */
+static const char *only_addressee(struct issuing *run)
+{
+    const char *option = run->request.selector + strlen("--");
+    const struct option_values selected = given_all(session_of(run)->given, option);
+    return selected.count == 1 ? selected.items[0] : NULL;
+}
+
 static int load_list(struct issuing *run)
 {
     const struct issuing_request *r = &run->request;
@@ -112,6 +121,7 @@ static int load_list(struct issuing *run)
                                                     .issuer = run->issuer,
                                                     .path = r->people,
                                                     .only = r->only,
+                                                    .addressee = only_addressee(run),
                                                     .dry_run = !r->writes || is_download};
         const int code = issuer_list_load(&request, &run->list);
         if (code != EXIT_DONE) {
