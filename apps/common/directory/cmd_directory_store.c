@@ -74,8 +74,6 @@ static err store_list(struct directory_command *c)
         .reverts_accounts = given_has(g, "revert-account"),
         /* The web UI shows the notice before anything is stored. */
         .readmit = given_has(g, "readmit") || c->folder.in_job,
-        /* The job of release 0.3.0 accepts such lists; the web UI checks first. */
-        .lenient = c->folder.in_job && !given_has(g, "dry-run"),
     };
     struct list_store store;
     const err e = store_and_report(c, &request, &store);

@@ -96,11 +96,6 @@ static err read_file(struct list_store *s, const char *path)
 
 /* ---- partial files ---- */
 
-static bool is_lenient(const struct list_store *s)
-{
-    return s->request.lenient && !s->signs;
-}
-
 /* In UTF-16, a zero byte may follow the line feed. A workbook has checksums instead. */
 static bool ends_within_line(struct bytes content)
 {
@@ -133,7 +128,7 @@ static void check_not_cut_off(struct list_store *s, const struct people *before)
     const bool shortened = has_shortened_cell(people_find(before, last->cells[PEOPLE_PARTY]), last);
     const bool malformed = s->people.ends_short || iban_problem(last) != NULL;
     const bool loses_people = s->changes.removed > 0;
-    if (shortened + malformed + loses_people >= 2 || (s->people.ends_short && !is_lenient(s))) {
+    if (shortened + malformed + loses_people >= 2 || s->people.ends_short) {
         find_fault(&s->findings, &last->at, bytes_of(NULL, 0),
                    "the file seems to be cut off in this row; save it again, or, if it is "
                    "complete, end it with a line break");
@@ -150,11 +145,6 @@ static err check_losses(struct list_store *s, size_t people_before)
     const struct list_changes *c = &s->changes;
     if (s->request.remove_missing ||
         !(is_most(c->removed, people_before) || is_most(c->accounts_lost, c->accounts_before))) {
-        return err_ok();
-    }
-    if (is_lenient(s)) {
-        find_notice(&s->findings, NULL, bytes_of(NULL, 0),
-                    "most people or accounts of the previous list are missing from this one");
         return err_ok();
     }
     s->needs_remove_missing = true;

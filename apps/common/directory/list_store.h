@@ -36,7 +36,6 @@ struct list_store_request {
     bool lost;             /* accept a folder without most salts */
     bool reverts_accounts; /* see lost_change.h; `lost` includes it */
     bool readmit;          /* an erased person only gets a notice */
-    bool lenient;          /* an unregistered list that may be partial only gets a warning */
 };
 
 struct list_store {
