@@ -2,8 +2,11 @@
 import datetime
 import json
 import os
+import re
+from pathlib import Path
 from typing import Any
 
+import contract_versions
 import pain_rules
 import play_bank
 
@@ -28,6 +31,9 @@ class Desk:
     def __init__(self, bench: Any, contract: str, own: str, parties: list[str]) -> None:
         self.bench, self.contract, self.own = bench, contract, own
         self.people = self.path("people.csv")
+        self.owner = own  # of the stored list
+        self.stores_changes = True  # before each command; otherwise the test stores the list
+        self.stored: dict[tuple[str, ...], bytes] = {}  # by the option that names the directory
         self.ibans = play_bank.write_people(self.people, own, parties)
         self.bank = play_bank.Bank(self.ibans[own])
         self.day = datetime.date.today() + datetime.timedelta(5)
@@ -46,13 +52,31 @@ class Desk:
                          for action, args in events)
         self.bench.run("submit", self.contract, "--events", f.name, "--as", party)
 
-    def run(self, command: str, *arguments: str, people: str = "", **options: Any) -> Any:
-        return self.bench.run("bank", command, self.contract, *arguments, "--people",
-                              people or self.people, **options)
+    def store(self, *directory: str) -> None:
+        """Stores the list, unless this directory has it already."""
+        if self.stored.get(directory) != read(self.people):
+            self.bench.run("directory", "store", self.contract, self.people, "--owner", self.owner,
+                           "--remove-missing", *directory)
+            self.stored[directory] = read(self.people)
+
+    def run(self, command: str, *arguments: str, **options: Any) -> Any:
+        if self.stores_changes:
+            at = arguments.index("--directory") if "--directory" in arguments else len(arguments)
+            self.store(*arguments[at:at + 2])
+        return self.bench.run("bank", command, self.contract, *arguments, **options)
+
+    def list_in(self, name: str, text: str) -> tuple[str, str]:
+        """Stores another list in a directory of its own. Returns the option that names it."""
+        directory = ("--directory", self.path(name))
+        Path(self.path(f"{name}.csv")).write_text(text, "utf-8")
+        self.bench.run("directory", "store", self.contract, self.path(f"{name}.csv"), "--owner",
+                       self.owner, *directory)
+        self.stored[directory] = read(self.people)
+        return directory
 
     def export(self, *arguments: str, out: str = "out", **options: Any) -> Any:
-        return json.loads(self.run("ledger", "export", "--due", str(self.day),
-                                   "--out", self.path(out), "--json", *arguments, **options).stdout)
+        return json.loads(self.run("export", "--due", str(self.day), "--out", self.path(out),
+                                   "--json", *arguments, **options).stdout)
 
     def book(self, *arguments: str, **options: Any) -> Any:
         return json.loads(self.run("import", "--json", *arguments, **options).stdout)
@@ -80,14 +104,49 @@ def wallets(desk: Desk, *parties: str) -> list[int]:
     return [desk.balance(f"wallet[{party}]") for party in parties]
 
 
+def deploy_community(bench: Any, name: str = SOLAR, template: str = "community",
+                     **terms: Any) -> None:
+    """A shared kWh costs 0.162 EUR with fee and VAT, and credit is paid out."""
+    contract_versions.deploy(bench, template, name=name, effective="2026-07-01", terms={
+        "energy_price": "0.13 EUR/kWh", "surplus_price": "0.06 EUR/kWh", "carry_credit": False,
+        **terms})
+
+
+def hand_over(desk: Desk, party: str, day: datetime.date) -> None:
+    """Deploys the next version of a community, whose organiser is that party from that day."""
+    first, following = Path(desk.bench.folder, f"{desk.contract}.rules"), Path(desk.path("next"))
+    last = max(one["version"] for one in desk.bench.lines("contract", "list")
+               if one["name"] == desk.contract)
+    text = re.sub(r"(?m)^(contract \S+) version .*",
+                  rf"\1 version {last + 1} effective {day} replaces {last}",
+                  first.read_text("utf-8"))
+    Path(f"{following}.rules").write_text(text.replace(f'"{OWN}"', f'"{party}"'), "utf-8")
+    policy = first.with_suffix(".access").read_text("utf-8")
+    Path(f"{following}.access").write_text(
+        re.sub(r"for version \d+", f"for version {last + 1}", policy), "utf-8")
+    desk.bench.run("contract", "deploy", f"{following}.rules")
+
+
+def admit(desk: Desk, *members: str, **price: str) -> None:
+    """Each gets one meter, which has her name."""
+    desk.submit(OWN, *(("admit", {"owner": who, "meter": who, **price}) for who in members))
+
+
+def bill(desk: Desk, month: str, made: dict[str, int], used: dict[str, int]) -> None:
+    """The month's energy, in kWh by meter, is all of one quarter-hour."""
+    def curves(energy: dict[str, int]) -> list[dict[str, Any]]:
+        return [{"meter": meter, "energy": [kwh * 10**6] + [0] * 95}
+                for meter, kwh in sorted(energy.items())]
+
+    desk.submit("enedis", ("metering_day", {"day": f"{month}-01", "no": 1, "made": curves(made),
+                                            "used": curves(used)}))
+    desk.bench.run("community", "close", desk.contract, month)
+
+
 def bill_july(desk: Desk) -> None:
-    desk.submit(OWN, ("admit", {"meter": "roof", "price": "0.13 EUR/kWh"}),
-                ("admit", {"meter": "bakery"}), ("admit", {"meter": "home"}))
-    desk.submit("enedis", ("metering", {
-        "start": "2026-07-01T10:00:00Z", "made": [{"meter": "roof", "energy": "4000 kWh"}],
-        "used": [{"meter": "bakery", "energy": "3100 kWh"},
-                 {"meter": "home", "energy": "10 kWh"}]}))
-    desk.submit(OWN, ("close", {"period": "2026-07-01"}))
+    admit(desk, "roof", price="0.13 EUR/kWh")
+    admit(desk, "bakery", "home")
+    bill(desk, "2026-07", {"roof": 4000}, {"bakery": 3100, "home": 10})
 
 
 def register(bench, *parties):

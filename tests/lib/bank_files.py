@@ -1,17 +1,15 @@
 """Exports, edits and inspects the bank files of a desk (bank_desk.py)."""
 import json
-import os
 import pathlib
 from typing import Any
 
-import harness
 import play_bank
-from bank_desk import OWN, SOLAR, Desk, bill_july, read
+from bank_desk import OWN, SOLAR, Desk, bill_july, deploy_community, read
 
 
 def open_desk(bench: Any) -> Desk:
     """The bakery and the home owe for July, and the roof is owed."""
-    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "solar.rules"))
+    deploy_community(bench)
     desk = Desk(bench, SOLAR, OWN, ["bakery", "home", "roof"])
     bill_july(desk)
     return desk
@@ -59,5 +57,4 @@ def withdraw_all(desk: Desk) -> None:
 
 
 def warnings(desk: Desk, *options: str, **settings: Any) -> str:
-    return str(desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", *options,
-                        **settings).stderr)
+    return str(desk.run("export", "--due", str(desk.day), "--dry-run", *options, **settings).stderr)

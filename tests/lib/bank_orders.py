@@ -6,7 +6,7 @@ import zipfile
 from typing import Any
 
 import play_bank
-from bank_desk import OWN, SOLAR, Desk, read, wallets
+from bank_desk import OWN, SOLAR, Desk, bill, read, wallets
 from bank_files import edit, left
 from harness import check, equal
 from play_bank import tag
@@ -43,10 +43,7 @@ def held(desk: Desk) -> list[str]:
 
 def bill_august(desk: Desk) -> None:
     """The bakery and the home use all that is made, and the roof is paid."""
-    desk.submit("enedis", ("metering", {
-        "start": "2026-08-01T10:00:00Z", "made": [{"meter": "roof", "energy": "30 kWh"}],
-        "used": [{"meter": "bakery", "energy": "20 kWh"}, {"meter": "home", "energy": "10 kWh"}]}))
-    desk.submit(OWN, ("close", {"period": "2026-08-01"}))
+    bill(desk, "2026-08", {"roof": 30}, {"bakery": 20, "home": 10})
     desk.next_day()
     desk.send(desk.export("--only", "pay"))
     desk.book(desk.statement())
@@ -189,10 +186,7 @@ def life_cycle(desk: Desk) -> None:
 
 def former_account(desk: Desk) -> None:
     """Stores the list with a new account, and erases the home."""
-    store = ("directory", "store", SOLAR, desk.people, "--owner", OWN)
-    desk.bench.run(*store)
     edit(desk.people, desk.ibans[OWN], play_bank.iban("DE", 77))
-    desk.bench.run(*store)
     desk.bank.told = desk.next_day()
     desk.bank.pay(desk.next_day(), 200, play_bank.iban("DE", 77), "closing balance")
     new = play_bank.Bank(play_bank.iban("DE", 77))

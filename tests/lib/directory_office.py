@@ -1,19 +1,19 @@
-"""An organiser with a people list and three members who owe or are owed for July."""
+"""An organiser with a people list and three members who owe or are owed for July. The roof
+sells to the others, so they may know her name."""
 import json
 import shutil
 from pathlib import Path
 from typing import Any
 
-import harness
 import play_bank
-from bank_desk import OWN, SOLAR, Desk, bill_july
+from bank_desk import OWN, SOLAR, Desk, bill_july, deploy_community
 
 MEMBERS = ["bakery", "home", "roof"]
 
 
 class Office:
     def __init__(self, bench: Any) -> None:
-        bench.run("contract", "deploy", f"{harness.ROOT}/contracts/solar.rules")
+        deploy_community(bench, seller="producers", producer_vat="20 pct")
         self.bench, self.owner = bench, OWN
         self.desk = Desk(bench, SOLAR, OWN, MEMBERS)
         self.file = Path(self.desk.people)

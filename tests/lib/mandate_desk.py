@@ -2,15 +2,12 @@
 import csv
 import datetime
 import itertools
-import os
-import shutil
 from typing import Any
 
-import harness
 import pain_rules
 import play_bank
-from bank_desk import OWN, SOLAR, Desk
-from bank_files import edit, files
+from bank_desk import OWN, Desk, admit, deploy_community
+from bank_files import files
 
 COLUMNS = ["party", "name", "iban", "mandate", "signed", "creditor", "street", "postcode", "city",
            "country", "vat", "register"]
@@ -20,16 +17,10 @@ DAYS_AHEAD = itertools.count(60, 100)
 class MandateDesk(Desk):
     """Its members have mandates of 2020, which no debit of this ledger has used."""
 
-    def __init__(self, bench: Any, contract: str, members: list[str],
-                 source: str = "solar.rules", smallest_debit: str = "") -> None:
+    def __init__(self, bench: Any, contract: str, members: list[str], **terms: str) -> None:
         super().__init__(bench, contract, OWN, members)
-        rules = shutil.copy(os.path.join(harness.ROOT, "contracts", source), self.path("rules"))
-        edit(rules, f"contract {SOLAR}", f"contract {contract}")
-        if smallest_debit:
-            edit(rules, "smallest_direct_debit: EUR = 0.01 EUR",
-                 f"smallest_direct_debit: EUR = {smallest_debit}")
-        bench.run("contract", "deploy", rules)
-        self.submit(OWN, *(("admit", {"meter": who}) for who in members))
+        deploy_community(bench, contract, **terms)
+        admit(self, *members)
         with open(self.people, encoding="utf-8") as f:
             self.rows = {row["party"]: row for row in csv.DictReader(f)}
         # The bank numbers its entries by day, and they must not be those of another desk.

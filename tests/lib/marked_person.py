@@ -14,7 +14,7 @@ import openpyxl  # type: ignore[import]
 
 import harness
 import play_bank
-from bank_desk import OWN, SOLAR
+from bank_desk import OWN, SOLAR, admit
 from directory_office import Office
 from gateways import Gateway
 from harness import check, equal
@@ -24,6 +24,16 @@ HER, NAME = f"{SOLAR}.m7", "Samira de Vries"
 COINS, BOARD, GRID = "money.cigalon", "association.board", "enedis"
 BANK = "bank.cooperative"
 OWN_IBAN, JOINT_IBAN, UNLISTED_IBAN, NAMESAKE_IBAN = (play_bank.iban("NL", n) for n in range(4))
+ORIGIN = f"""rules 1
+contract solar.origin version 1 effective 2020-01-01
+measure Wh to 0.001
+party organiser = "{OWN}"
+account origin [who: party]: Wh
+on supply(who: party) signed by organiser dated day(now, "UTC") {{
+  clause 1 "A member gets a certificate of origin"
+  issue 1000 Wh into origin[who]
+}}
+"""
 
 # Her rows in the community's workbook, one for each meter. Her husband shares the account.
 METER_ROWS: list[dict[str, Any]] = [
@@ -141,20 +151,27 @@ def check_balances_stop_erasure(office: Office) -> None:
 
 
 def check_energy_stops_nothing(office: Office) -> None:
-    """Her total never returns to zero. The grid operator reads it, and has a list of its own."""
-    office.desk.submit(OWN, ("admit", {"meter": HER}))
-    office.desk.submit(GRID, ("metering", {
-        "start": "2026-08-01T10:00:00Z", "made": [{"meter": "roof", "energy": "4 kWh"}],
-        "used": [{"meter": HER, "energy": "1 kWh"}]}))
-    office.profiles[GRID] = office.bench.role(GRID)
-    total = office.bench.json("account", "show", f"{SOLAR}/origin[{HER}]",
-                              profile=office.profiles[GRID])
+    """Her total never returns to zero."""
+    rules = Path(office.desk.path("origin.rules"))
+    rules.write_text(ORIGIN, "utf-8")
+    office.bench.run("contract", "deploy", str(rules))
+    office.run("directory", "store", "solar.origin",
+               office.variant(f"party,name\n{HER},{NAME}\n".encode()))
+    office.bench.run("submit", "solar.origin", "supply", "--as", OWN, f"--arg=who={HER}")
+    total = office.bench.json("account", "show", f"solar.origin/origin[{HER}]")
     check(int(total["quanta"]) > 0, "she has received energy")
+    office.run("directory", "forget", HER, "--contract", "solar.origin")
+
+
+def check_other_owner(office: Office) -> None:
+    """The grid operator has a list of its own, and may not read her wallet."""
+    admit(office.desk, HER)
+    office.profiles[GRID] = office.bench.role(GRID)
     office.run("directory", "store", SOLAR, office.variant(f"party,name\n{HER},{NAME}\n".encode()),
                by=GRID)
     done = office.run("directory", "forget", HER, "--contract", SOLAR, "--json", by=GRID)
     equal([one["owner"] for one in json.loads(done.stdout)["remains"]["lists"]], [BOARD, OWN],
-          "which is no balance; other owners' lists are named too")
+          "other owners' lists are named too")
     check(f"{GRID} may not read all of wallet" in done.stderr,
           "an owner that has no right to her wallet is told that it was not checked")
 
@@ -194,4 +211,5 @@ def check_export_and_erasure(office: Office) -> None:
     check_export(office)
     check_balances_stop_erasure(office)
     check_energy_stops_nothing(office)
+    check_other_owner(office)
     check_erasure(office, refs)

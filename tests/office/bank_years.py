@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Bank commands read fourteen months. What is older must still count: its sum, a reference that the
 bank uses again, an order that comes back, a quoted invoice, a hold and a changed account."""
+import json
 from datetime import date, timedelta
 
 import town
@@ -11,6 +12,10 @@ check, equal = town.harness.check, town.harness.equal
 ENERGY, MANAGER, GRID = "solar.town", "town.office", "town.grid"
 MEMBERS = ("steady", "closed", "dormant", "debtor", "newcomer")
 OWN = play_bank.iban("AT", 99)
+
+
+def curve(meter, kwh):
+    return {"meter": meter, "energy": [kwh * 10**6] + [0] * 95}
 
 
 class Treasurer:
@@ -24,6 +29,7 @@ class Treasurer:
         self.tell("admit", owner="producer", meter="roof", price="0.10 EUR/kWh")
         for who in MEMBERS:
             self.tell("admit", owner=who, meter=f"{who}.m", since="2027-01-01")
+        self.store_list()
 
     def tell(self, event, **args):
         self.me.run("submit", ENERGY, event, "--as", MANAGER,
@@ -36,25 +42,24 @@ class Treasurer:
     def bill(self, month, *members):
         """10 EUR and VAT each."""
         self.go((month + timedelta(35)).replace(day=3))
-        used = ",".join(f'{{"meter":"{who}.m","energy":"100 kWh"}}' for who in sorted(members))
-        (self.grid.home / "args.json").write_text(
-            f'{{"start":"{month}T10:00:00Z","made":[{{"meter":"roof","energy":"900 kWh"}}],'
-            f'"used":[{used}]}}')
-        self.grid.run("submit", ENERGY, "metering", "--args=args.json", "--as", GRID)
+        (self.grid.home / "args.json").write_text(json.dumps({
+            "day": str(month), "no": 1, "made": [curve("roof", 900)],
+            "used": [curve(f"{who}.m", 100) for who in sorted(members)]}))
+        self.grid.run("submit", ENERGY, "metering_day", "--args=args.json", "--as", GRID)
         self.me.run("community", "close", ENERGY, f"{month:%Y-%m}")
 
-    def people(self):
+    def store_list(self):
         (self.me.home / "people.csv").write_text(
             "party,name,iban,mandate,signed,creditor\n"
             f"{MANAGER},Town,{OWN},,,{play_bank.CREDITOR}\n"
             + "".join(f"{who},Name,{iban},{',' if who == 'debtor' else f'M-{who},2026-01-15'},\n"
                       for who, iban in self.ibans.items()))
-        return "--people=people.csv"
+        self.me.run("directory", "store", ENERGY, "people.csv")
 
     def export(self):
         """Returns the debits by member, the causes of those left out, and the file."""
         due = self.town.today + timedelta(21 - self.town.today.weekday())
-        [report] = self.me.lines("bank", "export", ENERGY, self.people(), "--due", due,
+        [report] = self.me.lines("bank", "export", ENERGY, "--due", due,
                                  "--only=collect", "--out=bank", codes=(0, 1))
         [path] = (self.me.home / batch["file"] for batch in report["batches"])
         debits = {debit.mandate[2:]: debit for debit in self.bank.take(path)}
@@ -66,7 +71,7 @@ class Treasurer:
         return self.again(*options, codes=codes)
 
     def again(self, *options, codes=(0,)):
-        return self.me.lines("bank", "import", ENERGY, "statement.xml", self.people(), *options,
+        return self.me.lines("bank", "import", ENERGY, "statement.xml", *options,
                              codes=codes)[0]
 
 
@@ -104,13 +109,13 @@ def two_years_later(t, first_debits, gift):
     [recent] = t.me.lines("row", "list", ENERGY, "document[2029-01-01,newcomer]")
     both = f"{recent['row']['number']} {invoice['row']['number']}"
     (t.me.home / "both.csv").write_text(f"date;amount;text\n{t.town.today};24.00;{both}\n")
-    [report] = t.me.lines("bank", "import", ENERGY, "both.csv", t.people(), "--dry-run",
+    [report] = t.me.lines("bank", "import", ENERGY, "both.csv", "--dry-run",
                           "--column=text=text", codes=(1,))
     check("names several" in report["left"][0]["why"], "an old invoice counts beside a recent one")
 
     (t.me.home / "back.csv").write_text(
         f"date;amount;iban;type\n{t.town.today};-12.00;{t.ibans['dormant']};return\n")
-    [report] = t.me.lines("bank", "import", ENERGY, "back.csv", t.people(), "--dry-run")
+    [report] = t.me.lines("bank", "import", ENERGY, "back.csv", "--dry-run")
     equal([one["who"] for one in report["booked"]], ["dormant"],
           "an unnamed return finds its order")
 
@@ -121,6 +126,7 @@ def two_years_later(t, first_debits, gift):
 
     for n, (who, month) in enumerate((("closed", date(2029, 5, 1)), ("dormant", date(2029, 7, 1)))):
         t.ibans[who] = play_bank.iban("AT", 50 + n)
+        t.store_list()
         t.bill(month, who)
         debits, _, text = t.export()
         check(who in debits and text.count("<AmdmntInd>true") == 1,
@@ -129,7 +135,7 @@ def two_years_later(t, first_debits, gift):
 
 
 def main():
-    args = town.option_parser(__doc__, level=4).parse_args()
+    args = town.option_parser(__doc__, level=5).parse_args()
     with town.founded(date(2027, 1, 4), args) as place:
         treasurer = Treasurer(place)
         two_years_later(treasurer, *first_year(treasurer))

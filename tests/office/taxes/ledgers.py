@@ -202,9 +202,9 @@ class Nodes(Ledger):
         self.clerk = clerk.Clerk(self.bank, self.roles[ROLES["collector"]],
                                  self.roles[ROLES["bank"]], [f"{CONTRACT}/bank_in"], {},
                                  ["--fees=@fees"])
-        self.people = self.write("csv")
-        self.clerk.options = ["--people", self.people, "--own", ROLES["collector"],
-                              "--directory", place.folder / "directory"]
+        self.people, self.stored = self.write("csv"), b""
+        self.clerk.options = ["--own", ROLES["collector"], "--directory",
+                              place.folder / "directory"]
         source = place.folder / "tax.rules"
         settings = {"name": CONTRACT, "parties": ROLES, "terms": {"smallest_direct_debit": "5 EUR"}}
         place.council.run("contract", "new", template, "--out", source, "--settings",
@@ -220,6 +220,10 @@ class Nodes(Ledger):
              "creditor": play_bank.CREDITOR if account == self.bank.iban else ""}
             for party, account in {ROLES["collector"]: self.bank.iban, **self.accounts}.items()],
             self.people)
+        if self.stored != self.people.read_bytes():
+            self.stored = self.people.read_bytes()
+            self.roles[ROLES["collector"]].run("directory", "store", CONTRACT, self.people,
+                                               "--directory", self.town.folder / "directory")
 
     def write(self, suffix, content=None, path=None):
         self.files += 1
@@ -336,8 +340,7 @@ class Nodes(Ledger):
         self.act()
         self.write_people()
         [answer] = self.roles[ROLES["collector"]].lines(
-            "dues", "show", CONTRACT, payer, "--people", self.people,
-            "--directory", self.town.folder / "directory")
+            "dues", "show", CONTRACT, payer, "--directory", self.town.folder / "directory")
         [case] = [case for case in answer["cases"] if case["id"] == bill]
         return [(date.fromisoformat(one["day"] or answer["today"]), one["cents"])
                 for one in case["payments"] if one["method"] == "transfer"]

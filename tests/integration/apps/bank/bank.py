@@ -12,7 +12,7 @@ import harness
 import pain_rules
 import play_bank
 from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, ordered, read, wallets
-from bank_files import open_desk, sign
+from bank_files import open_desk, sign, warnings
 from harness import check, equal
 
 
@@ -21,44 +21,46 @@ def lists(desk: Desk) -> None:
     before = desk.records()
     clean = desk.export("--dry-run")
     check(ordered(clean) == {"bakery": 50220, "home": 162, "roof": -45770}
-          and {(x["who"], x["amount"]) for x in clean["left"]}
-          == {(SUPPLIER, "53.40 EUR"), (OWN, "15.55 EUR")},
+          and [(x["who"], x["amount"]) for x in clean["left"]] == [(SUPPLIER, "64.08 EUR")],
           "a preview has what is due, and names who has no account in the list")
     text = read(desk.people).decode()
     french = ("Membres 2026\r\n\r\nMembre;Nom;IBAN;RUM;Date de signature;ICS\r\n"
               + text.partition("\n")[2].replace(",", ";").replace("2020-01-15", "04/11/2025")
               .replace("FR", "fr ").replace("\nhome", "\nHome") + ";;;;;\r\nété;Été\r\n")
     other = desk.path("other.csv")
-    for content, said in [
+    for number, (content, said) in enumerate([
             (french.replace("été;Été\r\n", "").encode("utf-16"), None),
             (french.replace("été;", "ete;").encode("cp1252"), None),
-            (text.replace("00000002,", "00000020,").encode(), "other.csv:3: 'FR"),
+            (text.replace("00000002,", "00000020,").encode(), ".csv:3: 'FR"),
             (text.replace("2020-01-15", "04/11/2025").encode(), "as 2026-07-31"),
             (text.replace(play_bank.CREDITOR, "").encode(), "creditor identifier"),
             (text.replace("\nhome", "\nbakery").encode(), "in the list twice"),
             (text.replace("\nhome", "\nmy home").encode(), "no name of a party"),
             (text.replace("creditor", "IBAN").encode(), "another column means the same"),
             (text.replace(desk.ibans["home"], play_bank.iban("CH", 1)).encode(), "city"),
-            (text.replace("\n" + OWN, "\nother").encode(), "--own PARTY")]:
+            (text.replace("\n" + OWN, "\nother").encode(), "--own PARTY")]):
         with open(other, "wb") as f:
             f.write(content)
+        directory = ("--directory", desk.path(f"list-{number}"))
+        done = desk.bench.run("directory", "store", SOLAR, other, "--owner", OWN, *directory,
+                              code=(0, 2))
+        if done.returncode == 0:
+            done = desk.bench.run("bank", "export", SOLAR, "--due", str(desk.day), "--json",
+                                  "--out", desk.path("out"), *directory,
+                                  *([] if said else ["--dry-run"]), code=2 if said else 0)
         if said is None:
-            equal(desk.export("--dry-run", people=other), clean, "a French list gives the same")
+            equal(json.loads(done.stdout), clean, "a French list gives the same")
         else:
-            done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"),
-                            people=other, code=2)
             check(said in done.stderr, done.stderr.strip())
-    with open(other, "w", encoding="utf-8") as f:
-        f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", people=other)
-    check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--dry-run", "--except=home",
-                    people=other)
-    check("bank files have only" not in done.stderr, "but only for a file that has her")
+    directory = desk.list_in("other-script", re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
+    check("bank files have only 'Nguyen' for home" in warnings(desk, *directory),
+          "an incomplete name is reported")
+    check("bank files have only" not in warnings(desk, "--except=home", *directory),
+          "but only for a file that has her")
     for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
-        check(said in desk.run("ledger", "export", *arguments, code=2).stderr, f"refused: {said}")
+        check(said in desk.run("export", *arguments, code=2).stderr, f"refused: {said}")
     check(desk.records() == before and not os.path.exists(desk.path("out")),
           "none of this recorded or wrote anything")
 
@@ -91,12 +93,12 @@ def file_later(desk: Desk) -> None:
         return str(listed["batches"][0]["file"])
 
     def written(out: str) -> bytes:
-        desk.run("ledger", "export", "--batch", name, "--out", desk.path(out))
+        desk.run("export", "--batch", name, "--out", desk.path(out))
         equal(os.listdir(desk.path(out)), [f"{name}.xml"], "--batch writes one file")
         return read(os.path.join(desk.path(out), f"{name}.xml"))
 
     due = str(desk.day + datetime.timedelta(21))
-    said = desk.run("ledger", "export", "--due", due, "--orders-only", "--edition=2009",
+    said = desk.run("export", "--due", due, "--orders-only", "--edition=2009",
                     "--text=July", "--out", desk.path("no-files"), "--json").stdout
     names = [batch["batch"] for batch in json.loads(said)["open"]]
     name = names[0]
@@ -113,7 +115,7 @@ def file_later(desk: Desk) -> None:
     equal(desk.records(), before, "a previewed withdrawal records nothing")
     for one in names:
         desk.bench.run("bank", "withdraw", SOLAR, one)
-    check("no open order" in desk.run("ledger", "export", "--batch", name, "--out",
+    check("no open order" in desk.run("export", "--batch", name, "--out",
                                       desk.path("none"),
                                       code=1).stderr, "a withdrawn batch has no file")
 
@@ -128,7 +130,7 @@ def export_twice(desk: Desk) -> Any:
     old = desk.export("--edition", "2009", out="old")
     equal([pain_rules.read(read(b["file"]))[0] for b in old["batches"]],
           ["pain.001.001.03", "pain.008.001.02"], "and in the older edition")
-    later = json.loads(desk.run("ledger", "export", "--due", str(desk.day + datetime.timedelta(7)),
+    later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)),
                                 "--json", "--out", desk.path("later")).stdout)
     check(not later["batches"] and len(later["open"]) == 2 and desk.records() == before,
           "for another day nothing is ordered or written")
@@ -203,7 +205,7 @@ def returns(desk: Desk, payments: Payments) -> Payments:
 def paid_meanwhile(desk: Desk, payments: Payments) -> None:
     """A debit comes back and is ordered again, and then she transfers the money."""
     def reasons() -> list[tuple[str | None, str | None]]:
-        shown = desk.bench.json("dues", "show", SOLAR, "bakery", "--people", desk.people)
+        shown = desk.bench.json("dues", "show", SOLAR, "bakery")
         return [(one.get("reason"), one.get("return_code"))
                 for one in shown["cases"][0]["payments"] if one["ordered"]]
 
@@ -233,7 +235,7 @@ def transfers(desk: Desk) -> None:
     bank.style = play_bank.STYLES["at"]
     first = desk.next_day()
     bank.receive(first, 500, desk.ibans["home"], "merci")
-    stranger = bank.receive(first, 5340, play_bank.iban("DE", 9), "surplus", "Supplier SA")
+    stranger = bank.receive(first, 6408, play_bank.iban("DE", 9), "surplus", "Supplier SA")
     rent = bank.pay(desk.next_day(), 2000, play_bank.iban("AT", 9), "rent")
     late = bank.receive(desk.next_day(), 700, desk.ibans["bakery"], pending=True)
     statement = desk.statement()
@@ -288,9 +290,9 @@ def without_statement(desk: Desk) -> None:
           {statement.rpartition("/")[2]}, "a kept entry names its statement")
     equal([one["likely"] for one in desk.book(code=1)["kept"]], [["bakery", "home"], []],
           "the text and the account each suggest somebody")
-    with open(desk.path("unbanked.csv"), "w", encoding="utf-8") as f:
-        f.write(read(desk.people).decode() + "newcomer,Kim Lee Stranger\n")
-    equal(desk.book("--dry-run", people=f.name, code=1)["kept"][1]["likely"], ["newcomer"],
+    with open(desk.people, "a", encoding="utf-8") as f:
+        f.write("newcomer,Kim Lee Stranger\n")
+    equal(desk.book("--dry-run", code=1)["kept"][1]["likely"], ["newcomer"],
           "a name suggests somebody without an account, whose middle name it lacks")
     desk.book(f"--assign={gift}=home", f"--skip={other}", "--out", desk.path("gift.jsonl"))
     equal(len(waiting(desk)["entries"]), 1, "an entry waits until its booking is signed")
@@ -326,7 +328,7 @@ def foreign_statements(desk: Desk) -> None:
           "another account's statement stops the import")
 
 
-def solar(bench: Any) -> None:
+def community(bench: Any) -> None:
     desk = open_desk(bench)
     lists(desk)
     unsigned(desk)
@@ -342,7 +344,7 @@ def solar(bench: Any) -> None:
 
 def main(bench: Any, _args: object) -> None:
     bench.up(3)
-    solar(bench)
+    community(bench)
     bench.auditor()
     check(bench.trial_balance()["balanced"], "the books balance")
 

@@ -134,7 +134,7 @@ def own_money(care: Desk, _recovery: Desk) -> None:
             care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
     for name in ("care-office", "care", "care-recovery"):
         care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
-    check("omit --reprint" in care.run("ledger", "export", "--batch=1", "--reprint", code=2).stderr,
+    check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
           "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
     equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")
@@ -201,6 +201,7 @@ def handover(care: Desk, _recovery: Desk) -> None:
           [("paid", "noa"), ("returned", "noa")], "a successor books her predecessor's order")
     people = Path(care.people)
     people.write_text(people.read_text("utf-8").replace(PAYER, SUCCESSOR), "utf-8")
+    care.owner = SUCCESSOR
     check_held(care, "noa", "MD07")
 
 

@@ -1,5 +1,5 @@
 """Every delivered contract that holds money meets a bank: what is due is ordered, comes back, is
-ordered again, and the bank's balance is the ledger's. bank.py has solar, and what goes wrong."""
+ordered again, and the bank's balance is the ledger's. bank.py has what goes wrong."""
 import dataclasses
 import datetime
 import glob
@@ -19,8 +19,8 @@ from contract_versions import month
 from harness import check, equal, wait_for
 from wall_clock import Clock
 
-TEXTS = ("market", "trigger", "local", "tax", "solar-keys", "solar-shares", "solar-bill",
-         "mandates", "documents", "care-office", "care", "care-recovery")
+TEXTS = ("market", "trigger", "local", "tax", "mandates", "documents", "care-office", "care",
+         "care-recovery")
 CITY, PAYER, BOARD = "gemeente.dam", "betaalkantoor", "association.board"
 SIGNERS = (CITY, PAYER, BOARD, "bank.cooperative", "mill", "market.quartier", "pmo.bourg",
            "tax.office", "council.dam", "tax.collector", "bank.gateway")
@@ -32,7 +32,8 @@ def deploy(bench: Any) -> None:
         with open(path, encoding="utf-8") as f:
             if "table bank_entry" in f.read():
                 name = os.path.basename(path).removesuffix(".rules")
-                check(name in (*TEXTS, "solar", "community"), f"{name} is tried with a bank")
+                check(name in (*TEXTS, "community") or name.startswith("solar"),
+                      f"{name} is tried with a bank")
     for name in TEXTS:
         bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
     for party in SIGNERS:
@@ -141,14 +142,6 @@ def local(bench: Any) -> None:
     desk.book(statement, f"--assign={gift}={BOARD}")
 
 
-def solar_bill(bench: Any) -> None:
-    desk = Desk(bench, "energy.bill", "pmo.bourg", ["ann", "supplier.surplus"])
-    desk.submit(desk.own, ("cap_credit", {"period": "2026-07-01", "who": "ann", "charge": "18 EUR",
-                                          "value": "25 EUR"}), ("claim", {}))
-    settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank", misbooks=False)
-    set_off(desk)
-
-
 def set_off(desk: Desk) -> None:
     """Ann was paid 2 EUR too much, which becomes her debt. Then a payment of 2 EUR comes back."""
     day = str(desk.day)
@@ -241,7 +234,7 @@ def lowered_credit(desk: Desk) -> None:
     equal(too_high(), [], "the order pays what she is owed")
     adjust("-50 EUR")
     owed = f"{float(amount.split()[0]) - 450:.2f} EUR"
-    said = desk.run("ledger", "export", "--batch", batch["batch"], "--out",
+    said = desk.run("export", "--batch", batch["batch"], "--out",
                     desk.path("lowered")).stderr
     check(f"transfers {amount} to cat, who is now owed {owed}" in said, f"its file warns: {said}")
     equal(too_high(), [("cat", amount, owed)], "and the order is listed")
@@ -422,7 +415,7 @@ def main(bench: Any, _args: object) -> None:
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=SIGNERS)
     deploy(bench)
-    for contract in (market, trigger, local, solar_bill, care, community):
+    for contract in (market, trigger, local, care, community):
         contract(bench)
     tax(bench, clock)
     bench.auditor()

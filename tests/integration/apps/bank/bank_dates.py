@@ -7,7 +7,7 @@ import os
 import time
 
 import harness
-from bank_desk import HOMES, OWN, Desk, ordered, register
+from bank_desk import HOMES, Desk, bill, ordered, register
 from bank_files import open_desk
 from bank_orders import rejection, states
 from harness import check, equal
@@ -23,7 +23,7 @@ def rejected_by_the_bank(desk, board, bank):
     equal(states(report), [("ines", "open")], "the party that books keeps a rejection")
     command = f"bank withdraw {desk.contract} {batch['batch']} ines --reason FF01"
     check(command in report["rejections"][0]["why"], "and is told who must run what")
-    check(command in desk.run("ledger", "export", "--due", str(desk.day), "--dry-run",
+    check(command in desk.run("export", "--due", str(desk.day), "--dry-run",
                               profile=board).stderr,
           "so is the party that orders")
     equal(states(desk.book(profile=board)), [("ines", "withdrawn")], "whose import withdraws it")
@@ -72,9 +72,8 @@ def proposals(desk, collector):
     equal(debits["blocked"], 0, "no debit waits for somebody to act")
     with open(desk.people, encoding="utf-8") as whole:
         heading, *rows = whole.readlines()
-    with open(desk.path("office-only.csv"), "w", encoding="utf-8") as short:
-        short.writelines([heading, *(row for row in rows if desk.own in row)])
-    alone = json.loads(desk.run("list-due", "--json", people=short.name, profile=collector).stdout)
+    alone = listed(*desk.list_in("office-only", heading + "".join(
+        row for row in rows if desk.own in row)))
     equal([alone["collect"][key] for key in ("orders", "left_sum", "due")],
           [0, debits["sum"], debits["due"]], "what cannot be ordered has the notices' day")
     equal(listed("--max-bills=3")["collect"], debits, "a contract within the limit has amounts")
@@ -92,7 +91,7 @@ def set_off(desk, collector, submit):
            base="500 EUR")
     desk.day += datetime.timedelta(70)
     submit("relieve", "tax.office", "audit.dam", id="W-001", amount="80 EUR", reason="Empty")
-    said = desk.run("ledger", "export", "--due", str(desk.next_day()), "--dry-run",
+    said = desk.run("export", "--due", str(desk.next_day()), "--dry-run",
                     profile=collector).stdout
     check("W-004" not in said, "her new bill is not debited, and the export sets nothing off")
     check("W-001 is owed 80.00 EUR: not refunded" in said, "the credit waits for the clock")
@@ -121,10 +120,7 @@ def late_refund(bench, today, go):
     desk = open_desk(bench)
     desk.day = today + datetime.timedelta(5)
     july = collect()
-    desk.submit("enedis", ("metering", {
-        "start": "2026-08-01T10:00:00Z", "made": [{"meter": "roof", "energy": "4000 kWh"}],
-        "used": [{"meter": "bakery", "energy": "3500 kWh"}]}))
-    desk.submit(OWN, ("close", {"period": "2026-08-01"}))
+    bill(desk, "2026-08", {"roof": 4000}, {"bakery": 3500})
     august = collect()
     refund(july)
     equal(unsettled(desk), [("bakery", "due", "502.20 EUR")], "August's debit lacks July's amount")
@@ -198,7 +194,7 @@ def main(bench, _args):
         bills = bench.lines("row", "list", TAX, "bill", profile=office)
         charges = [int(bench.json("account", "show", f"{TAX}/{account}", profile=office)["quanta"])
                    for account in ("costs", "penalties")]
-        return [bill["row"]["status"] for bill in bills] + charges
+        return [row["row"]["status"] for row in bills] + charges
 
     submit("set_rate", "council.dam", "tax.office", kind="waste", since=day(-45), part="10 pct",
            free="0 EUR")

@@ -13,7 +13,8 @@ import epochs
 import harness
 import pain_rules
 import play_bank
-from bank_desk import OWN, SOLAR, Desk, bill_july, ordered, read, wallets
+from bank_desk import (OWN, SOLAR, SUPPLIER, Desk, admit, bill, bill_july, deploy_community,
+                       ordered, read, wallets)
 from bank_files import (blocked, edit, files, left, move_account, open_desk, sign, sources,
                         warnings, withdraw_all)
 from harness import check, equal
@@ -89,7 +90,7 @@ def killed(desk: Desk) -> None:
     seconds = time.monotonic() - began
     for share in (0.3, 0.5, 0.7, 0.9):
         withdraw_all(desk)
-        with subprocess.Popen([desk.bench.cli, "bank", "export", SOLAR, "--people", desk.people,
+        with subprocess.Popen([desk.bench.cli, "bank", "export", SOLAR,
                                "--due", str(desk.day), "--out", desk.path("out"), "--profile",
                                desk.bench.lab.profile], stdout=subprocess.DEVNULL) as export:
             time.sleep(share * seconds)
@@ -102,10 +103,8 @@ def killed(desk: Desk) -> None:
 
 
 def shared_account(desk: Desk) -> None:
-    shared = shutil.copy(desk.people, desk.path("shared.csv"))
-    edit(shared, desk.ibans["roof"], desk.ibans["home"])
-    preview = desk.run("ledger", "export", "--due", str(desk.day),
-                       "--dry-run", people=shared).stdout
+    edit(desk.people, desk.ibans["roof"], desk.ibans["home"])
+    preview = desk.run("export", "--due", str(desk.day), "--dry-run").stdout
     check("same account as home" in preview and desk.ibans["home"] in preview,
           "a preview names a shared account")
     check(f"  {'home':24} {'1.62 EUR':>16}  Holder home" in preview,
@@ -123,9 +122,7 @@ def come_back(desk: Desk, report: Any, **reasons: str) -> None:
 def other_contract(desk: Desk) -> None:
     """All three parties are on hold in the first contract."""
     other = Desk(desk.bench, "solar.second", OWN, ["bakery", "home", "roof"])
-    rules = shutil.copy(os.path.join(harness.ROOT, "contracts", "solar.rules"), other.path("rules"))
-    edit(rules, f"contract {SOLAR}", f"contract {other.contract}")
-    desk.bench.run("contract", "deploy", rules)
+    deploy_community(desk.bench, other.contract)
     bill_july(other)
     shutil.copy(desk.people, other.people)
     other.ibans = dict(desk.ibans)
@@ -133,14 +130,14 @@ def other_contract(desk: Desk) -> None:
     report = other.export("--dry-run", "--release", "roof")
     equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
           "a hold applies in the signer's other contract, until a new account or a release")
-    desk.bench.run("directory", "store", other.contract, other.people, "--owner", OWN)
     [heading, *rows] = read(other.people).decode().splitlines()
-    with open(other.path("addresses.csv"), "w", encoding="utf-8") as f:
+    with open(other.people, "w", encoding="utf-8") as f:
         print(f"{heading},street,postcode,city,country,vat,register", file=f)
         for row in rows:
             print(f"{row},1 rue Haute,12250,Roquefort,FR,FR15000000001,000000001", file=f)
+    other.store()
     desk.bench.run("invoice", "write", other.contract, "2026-07", "--member=home", "--local",
-                   "--people", f.name, "--pdf", other.path("home.pdf"), "--lang=en")
+                   "--pdf", other.path("home.pdf"), "--lang=en")
     check("Please transfer" in text_of(read(other.path("home.pdf"))),
           "her invoice minds that hold, also with --local")
 
@@ -148,7 +145,7 @@ def other_contract(desk: Desk) -> None:
 def holds(desk: Desk) -> None:
     sent = desk.export()
     come_back(desk, sent, bakery="AC04", home="MD07", roof="AC04")
-    copies = desk.run("ledger", "export", "--due", sent["due"], "--reprint", "--json", "--out",
+    copies = desk.run("export", "--due", sent["due"], "--reprint", "--json", "--out",
                       desk.path("copies"))
     equal([read(path) for path in json.loads(copies.stdout)["copies"]], files(sent),
           "executed files can be reprinted")
@@ -182,10 +179,11 @@ def holds(desk: Desk) -> None:
 
 def invoice_numbers(desk: Desk) -> None:
     payments = play_bank.Bank(desk.ibans[OWN])
-    cited = {p.text.split()[0]: {number.removeprefix(SOLAR + "/") for number in p.text.split()[2:]}
+    cited = {p.text.split()[0]: p.text.split()[2:]
              for batch in desk.export()["batches"] for p in payments.take(batch["file"])}
-    equal(cited, {"bakery": {"roof/1", f"{OWN}/1"}, "home": {"roof/2", f"{OWN}/2"},
-                  "roof": {"roof/1", "roof/2", "roof/3"}}, "each payment cites its invoices")
+    documents = desk.bench.lines("row", "list", SOLAR, "document")
+    equal(cited, {one["key"][1]: [one["row"]["number"]] for one in documents
+                  if one["key"][1] != SUPPLIER}, "each payment cites its invoice or credit note")
     withdraw_all(desk)
 
 
@@ -207,7 +205,7 @@ def after_recovery(desk: Desk) -> None:
     equal(recovery["epoch"], 2, "the office learns of the recovery")
     equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
           [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
-    refused = desk.run("ledger", "export", "--due", str(desk.day), "--except", "home",
+    refused = desk.run("export", "--due", str(desk.day), "--except", "home",
                        "--dry-run", code=1)
     check("other orders" in refused.stderr, "their names are not given to other orders")
     equal(files(desk.export()), files(sent), "the same due date restores them")
@@ -282,7 +280,7 @@ def rejections(desk: MandateDesk) -> None:
 
 def transfer_abroad(desk: MandateDesk) -> None:
     desk.change("cy", iban=play_bank.iban("CH", 1), city="Chur", country="CH")
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json")
+    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json")
     check("without the payer's address" in done.stderr, "a missing address of the payer is named")
     desk.change(OWN, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR")
     verify(desk, json.loads(done.stdout))
@@ -296,9 +294,10 @@ def transfer_abroad(desk: MandateDesk) -> None:
 
 def verify(desk: Desk, report: Any) -> None:
     """From a directory without the archive, so that the file is compared with the list."""
+    directory = ("--directory", desk.path("checker"))
+    desk.store(*directory)
     for batch in report["batches"]:
-        desk.bench.run("directory", "verify", desk.contract, "--file", batch["file"], "--people",
-                       desk.people, "--directory", desk.path("checker"))
+        desk.bench.run("directory", "verify", desk.contract, "--file", batch["file"], *directory)
 
 
 def new_creditor(desk: MandateDesk) -> None:
@@ -333,7 +332,7 @@ def never_executed(desk: MandateDesk) -> None:
     equal(orders(report)["gus"]["previous_iban"], old, "and the report names the change")
     desk.execute(report)
     desk.owe("dee")
-    done = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
                     "--directory", desk.path("pruned"))
     check("debits of dee may be deleted" in done.stderr, "a history that is gone causes a warning")
     desk.withdraw(json.loads(done.stdout))
@@ -355,7 +354,8 @@ def invoice_text(desk: MandateDesk, party: str) -> str:
     for who in OWN, "panel", party:
         desk.change(who, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR",
                     vat="FR15000000001", register="000000001")
-    desk.bench.run("invoice", "write", desk.contract, "2026-07", "--people", desk.people,
+    desk.store()
+    desk.bench.run("invoice", "write", desk.contract, "2026-07",
                    "--member", party, "--pdf", desk.path(f"{party}.pdf"), "--lang=en")
     return text_of(read(desk.path(f"{party}.pdf")))
 
@@ -368,17 +368,15 @@ def lapse(desk: MandateDesk) -> None:
     desk.submit(OWN, ("bank_order", {"batch": batch, "way": "collect", "due": str(then),
                                      "whom": ["eve"]}),
                 ("bank_received", {"ref": "then", "who": "eve", "amount": "5.00 EUR",
-                                   "booked": str(then), "batch": batch}),
-                ("admit", {"meter": "panel", "price": "0.10 EUR/kWh"}))
-    desk.submit("enedis", ("metering", {
-        "start": "2026-07-01T10:00:00Z", "made": [{"meter": "panel", "energy": "301 kWh"}],
-        "used": [{"meter": who, "energy": "1 kWh" if who == "dee" else "100 kWh"}
-                 for who in ("ann", "dee", "eve", "fay")]}))
-    desk.submit(OWN, ("close", {"period": "2026-07-01"}))
+                                   "booked": str(then), "batch": batch}))
+    admit(desk, "panel", price="0.10 EUR/kWh")
+    desk.submit(OWN, ("set_seller", {"since": "2026-07-01", "who_sells": "producers",
+                                     "reason": "Statutes"}))
+    bill(desk, "2026-07", {"panel": 301}, {"ann": 100, "dee": 1, "eve": 100, "fay": 100})
     equal(causes(desk), {"dee": "minimum", "eve": "lapsed", "fay": "lapsed"},
           "a mandate lapses after 36 months without a debit, and a small amount waits")
-    equal(invoice_text(desk, "ann").count("by SEPA direct debit"), 2,
-          "both her invoices announce a debit, although one alone would be too small")
+    check("by SEPA direct debit" in invoice_text(desk, "ann"),
+          "her invoices announce a debit, although the community's alone would be too small")
     text = invoice_text(desk, "dee")
     check("with a later one" in text and "by SEPA direct debit" not in text,
           "an invoice below the minimum announces no day")
@@ -391,32 +389,22 @@ def lapse(desk: MandateDesk) -> None:
 def early_upload(desk: MandateDesk) -> None:
     desk.day += datetime.timedelta(49)
     due = desk.next_day()
-    done = desk.run("ledger", "export", "--due", str(due), "--dry-run")
+    done = desk.run("export", "--due", str(due), "--dry-run")
     check(f"on {due - datetime.timedelta(14)} or later" in done.stderr,
           "the export says from when banks take a file")
 
 
-def unknown_reason(bench: Any) -> None:
-    """This contract leaves the reasons of returns to the directory."""
-    desk = MandateDesk(bench, "solar.released", ["gil"], "released/0.4/solar.rules")
-    desk.owe("gil")
-    desk.execute(desk.export(), gil="MD06")
-    equal(causes(desk), {"gil": "MD06"}, "an objection also holds under a contract of release 0.4")
-    check("import that statement again" in warnings(desk, "--directory", desk.path("restored")),
-          "a directory that lacks the reason of a return says so")
-
-
 def newer_event(bench: Any) -> None:
-    contract_versions.deploy(bench, f"{harness.ROOT}/contracts/released/0.4/solar.rules",
+    contract_versions.deploy(bench, f"{harness.ROOT}/contracts/released/0.4/community.rules",
                              name="solar.rendered")
     done = bench.run("submit", "solar.rendered", "close_books", "--as", OWN, code=2)
-    check("upgrades solar --contract solar.rendered" in done.stderr,
+    check("upgrades community --contract solar.rendered" in done.stderr,
           "an event that only the newer template has leads to the upgrade")
 
 
 def mandates(bench: Any) -> None:
     desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay", "gus"],
-                       smallest_debit="1.00 EUR")
+                       smallest_direct_debit="1.00 EUR")
     objections(desk)
     rejections(desk)
     transfer_abroad(desk)
@@ -441,7 +429,6 @@ def main(bench: Any, _args: object) -> None:
     shared_account(desk)
     forgotten(desk)
     mandates(bench)
-    unknown_reason(bench)
     newer_event(bench)
 
 

@@ -2,7 +2,6 @@
 import datetime
 import os
 import pathlib
-import re
 import shutil
 import time
 import zoneinfo
@@ -10,7 +9,7 @@ from typing import Any
 
 import harness
 import play_bank
-from bank_desk import HOMES, OWN, SOLAR, Desk, ordered, register, wallets
+from bank_desk import HOMES, OWN, SOLAR, Desk, hand_over, ordered, register, wallets
 from bank_files import (blocked, edit, files, left, move_account, open_desk, sign, sources,
                         warnings, withdraw_all)
 from harness import check, equal
@@ -52,16 +51,13 @@ def registered_by_another(desk: Desk) -> None:
 def unsigned_changes(desk: Desk) -> None:
     report = desk.bench.json("bank", "export", SOLAR, "--due", str(desk.day), "--dry-run")
     equal(set(ordered(report)), {"bakery", "home", "roof"},
-          "the stored list needs no --people, and its first load no wait")
+          "the first load of a list does not wait")
     edited = copy_directory(desk, "edited")
     edit(os.path.join(edited, SOLAR, OWN + ".csv"), desk.ibans["roof"], play_bank.iban("NL", 1))
     refused(desk, "an IBAN edited on disk", "--directory", edited)
-    old_list = shutil.copy(desk.people, desk.path("old.csv"))
     old_directory = copy_directory(desk, "old")
     move_account(desk, "roof", 1)
-    refused(desk, "a change that was not stored", "--people", desk.people)
     store(desk)
-    refused(desk, "an old list", "--people", old_list)
     refused(desk, "an old directory", "--directory", old_directory)
 
 
@@ -129,22 +125,11 @@ def other_machine(desk: Desk) -> None:
           "a file with a withdrawn order fails, although it is archived")
 
 
-def appoint_successor(desk: Desk, day: datetime.date, party: str = SUCCESSOR,
-                      step: int = 1) -> None:
-    text = pathlib.Path(harness.ROOT, "contracts", "solar.rules").read_text()
-    text = re.sub(r"version (\d+) effective .*",
-                  lambda m: f"version {int(m[1]) + step} effective {day} "
-                            f"replaces {int(m[1]) + step - 1}",
-                  text, count=1)
-    pathlib.Path(desk.path("next.rules")).write_text(text.replace(f'"{OWN}"', f'"{party}"'))
-    desk.bench.run("contract", "deploy", desk.path("next.rules"))
-
-
 def successor(desk: Desk, clock: Clock) -> None:
     """The organiser orders one debit. Her successor, at another institution, orders the rest."""
     bench, today = desk.bench, datetime.date.today()
     profile, third = register(bench, SUCCESSOR), register(bench, THIRD)
-    appoint_successor(desk, today + datetime.timedelta(2))
+    hand_over(desk, SUCCESSOR, today + datetime.timedelta(2))
     desk.day += datetime.timedelta(21)
     desk.next_day()
     before = desk.export("--only", "collect", "--except", "home", profile=bench.role(OWN))
@@ -155,7 +140,7 @@ def successor(desk: Desk, clock: Clock) -> None:
         bench.wait_for_time(today + datetime.timedelta(days - 1), SOLAR, SUCCESSOR, profile)
 
     advance(3)
-    former = desk.run("ledger", "export", "--due", str(desk.day), "--out", desk.path("refused"),
+    former = desk.run("export", "--due", str(desk.day), "--out", desk.path("refused"),
                       profile=bench.role(OWN), code=(1, 2))
     check("no longer in office" in former.stderr, "the former organiser is told why")
     edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")
@@ -183,7 +168,7 @@ def successor(desk: Desk, clock: Clock) -> None:
 
     [debit] = [batch for batch in report["open"] if batch["orders"][0]["who"] == "home"]
     now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(11)
-    appoint_successor(desk, now.astimezone(zoneinfo.ZoneInfo("Europe/Paris")).date(), THIRD, 2)
+    hand_over(desk, THIRD, now.astimezone(zoneinfo.ZoneInfo("Europe/Paris")).date())
     report = bench.json("bank", "export", SOLAR, "--due", debit["due"], "--out", desk.path("third"),
                         profile=third)
     equal((report["batches"], len(report["open"]), blocked(report)), ([], 3, []),
@@ -197,6 +182,7 @@ def main(bench: Any, _args: object) -> None:
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
     desk = open_desk(bench)
     registered_by_another(desk)
+    desk.stores_changes = False
     store(desk, "--register", "--checker", CHECKER)
     unsigned_changes(desk)
     waiting(desk)

@@ -1,14 +1,13 @@
 """Who answers for a changed account: a guardian, and payees of an owner who returns to office."""
 import datetime
 import os
-import re
 import shutil
 from pathlib import Path
 from typing import Any
 
 import harness
 import play_bank
-from bank_desk import OWN, SOLAR
+from bank_desk import OWN, SOLAR, hand_over
 from directory_office import MEMBERS, Office
 from harness import check, equal
 from wall_clock import Clock
@@ -32,13 +31,7 @@ class Terms:
         self.count += 1
         days = 2 * self.count + self.idle_days - DAYS_AGO
         now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days)
-        text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
-        text = re.sub(r"version (\d+) effective \S+ replaces \d+", lambda m:
-                      f"version {int(m[1]) + self.count} effective {now.date()} "
-                      f"replaces {int(m[1]) + self.count - 1}", text)
-        rules = Path(office.desk.path("next.rules"))
-        rules.write_text(text.replace(f'"{OWN}"', f'"{party}"'), "utf-8")
-        office.bench.run("contract", "deploy", str(rules))
+        hand_over(office.desk, party, now.date())
         office.owner = party
         self.clock.go(days)
         office.bench.wait_for_time(f"{now:%Y-%m-%dT%H:%M}", SOLAR, party, office.profiles[party])

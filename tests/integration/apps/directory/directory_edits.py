@@ -6,7 +6,6 @@ import json
 import random
 import shutil
 import sqlite3
-import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -15,12 +14,11 @@ from typing import Any
 
 import harness
 import play_bank
-from bank_desk import OWN, SOLAR
+from bank_desk import OWN, SOLAR, deploy_community
 from directory_office import Office, sign
 from harness import check, equal
 
 CLUB, NEW, CHECKER = "solar.club", "solar.new", "audit"
-RELEASE, NO_HISTORY = "a8992262", 77
 
 
 def words(cells: dict[str, str], option: str = "--set") -> list[str]:
@@ -84,12 +82,6 @@ def unregistered(office: Office) -> None:
     equal(sorted(shared[0]["parties"]), ["home", "roof"], "a shared account is reported")
     edit(office, "roof", iban=(iban := play_bank.iban("DE", 77)))
     equal(office.paid()["roof"], iban, "an edited account is paid")
-    check(office.desk.ibans["roof"].encode() not in office.stored.read_bytes(),
-          "and the file, from which release 0.4 pays, has lost the old one")
-    for column, value in (("mandate", "M-EDITED"), ("signed", "2021-03-04"), ("bic", "GENODEF1S04"),
-                          ("name", "Stands For Holder"), ("account holder", "Other Holder")):
-        edit(office, "home", **{column: value})
-        check(value.encode() in office.stored.read_bytes(), f"the file also gets a new {column}")
     office.stored.write_bytes(office.file.read_bytes())
     equal(office.paid()["roof"], iban, "the edit outlasts a file that an operator puts back")
     office.store("--overwrite")
@@ -145,7 +137,7 @@ def numbers(office: Office) -> None:
 
 def first_edit(office: Office) -> None:
     """A community that has no file yet."""
-    deploy(office, NEW)
+    deploy_community(office.bench, NEW)
     first, second = f"{NEW}.m1", f"{NEW}.m2"
     begin(office, first, "--new", "--register", of=NEW, name="Never Signed", meter="AT100")
     requests = begin(office, first, "--new", "--register", of=NEW, name="Ida",
@@ -198,8 +190,7 @@ def accounts(office: Office) -> None:
     equal((account["state"], account["old_iban"]), ("waiting", old), "an edited account waits")
     check("roof" not in office.paid(), "and is left out of bank files")
     due = office.json("bank", "list-due", SOLAR)["pay"]
-    equal((due["blocked"], due["blocked_sum"]), (2, due["left_sum"]),
-          "and is reported as blocked, like that of bakery, which has a new holder")
+    equal((due["blocked"], due["blocked_sum"]), (1, due["left_sum"]), "and is reported as blocked")
     office.run("directory", "confirm", SOLAR, "roof", "--iban", iban, by=CHECKER)
     equal(office.paid()["roof"], iban, "until the checker confirms it")
     edit(office, "home", street="Later 3")
@@ -304,51 +295,8 @@ def absorbed(office: Office) -> None:
           ["After", "Before"], "a crash before it is emptied loses nothing")
 
 
-def released(office: Office) -> None:
-    """Release 0.4.0 registers the list, and uses the folder again after an edit."""
-    built = subprocess.run([f"{harness.ROOT}/tests/compat/released", RELEASE], check=False,
-                           capture_output=True, text=True)
-    if built.returncode == NO_HISTORY:
-        harness.skip_part("a folder of release 0.4.0", built.stderr)
-        office.store("--register", "--checker", CHECKER)
-        return
-
-    def old(*words: object) -> Any:
-        return subprocess.run([f"{built.stdout.strip()}/cli/concordat", *map(str, words),
-                               "--directory", office.directory, "--profile", office.profiles[OWN]],
-                              capture_output=True, text=True, check=False)
-
-    def export() -> Any:
-        return old("bank", "export", SOLAR, "--due", office.desk.day, "--dry-run",
-                   "--out", office.desk.path("out"))
-
-    stored = old("directory", "store", SOLAR, office.file, "--register",
-                 "--checker", CHECKER)
-    equal(stored.returncode, 0, "release 0.4.0 stores the list")
-    as_released = office.files()
-    office.store()
-    edit(office, "roof", name=show(office, "roof")["fields"]["name"])
-    office.verify()
-    equal(export().returncode, 0, "and reads it as long as this release has edited nobody")
-    office.restore(as_released)
-    edit(office, "roof", note="Edited")
-    check("roof differ" in export().stderr, "it pays nobody from a list with edits")
-    with_edit = office.files()
-    office.store("--overwrite", file=office.variant(download(office)))
-    equal(export().returncode, 0, "until its download is stored with --overwrite")
-    equal(old("directory", "verify", SOLAR).returncode, 0, "which it also verifies")
-    office.restore(with_edit)
-
-
-def deploy(office: Office, name: str) -> None:
-    rules = Path(office.desk.path("club.rules"))
-    text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
-    rules.write_text(text.replace(SOLAR, name), "utf-8")
-    office.bench.run("contract", "deploy", str(rules))
-
-
 def member_list(office: Office) -> None:
-    deploy(office, CLUB)
+    deploy_community(office.bench, CLUB)
     sheet = Path(office.desk.path("members.csv"))
     sheet.write_text("Mitgliedsnummer;Vorname;Name;Straße;Nr;Zählpunkt;Preis;Farbe\n"
                      "organiser;;Club;;;;;\n1;Ida;Alt;Weg;3;AT001;;rot\n"
@@ -443,7 +391,7 @@ def main(bench: Any, _args: object) -> None:
     merged_address(office)
     numbers(office)
     shutil.rmtree(office.directory)
-    released(office)
+    office.store("--register", "--checker", CHECKER)
     signing(office)
     accounts(office)
     uploads(office)

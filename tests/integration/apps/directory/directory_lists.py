@@ -70,18 +70,18 @@ def searched(office: Office) -> None:
 
 
 def filtered(office: Office) -> None:
-    def meters(*conditions: str, by: str = OWN) -> list[str]:
-        rows = office.bench.lines("row", "list", SOLAR, "member",
+    def members(*conditions: str, by: str = OWN) -> list[str]:
+        rows = office.bench.lines("row", "list", SOLAR, "point",
                                   *(f"--where={c}" for c in conditions),
                                   profile=office.profiles[by])
-        return [row["key"][0] for row in rows]
+        return [row["row"]["owner"] for row in rows]
 
-    equal(meters("meter=home", "meter = bakery", "meter=nobody"), ["bakery", "home"], "any value")
-    equal(meters("meter>bakery", "meter<roof", "since is not null"), ["home"], "all must hold")
-    equal(meters("meter=bakery", by="home"), [], "a filter shows no hidden row")
+    equal(members("meter=home", "meter = bakery", "meter=nobody"), ["bakery", "home"], "any value")
+    equal(members("meter>bakery", "meter<roof", "since is not null"), ["home"], "all must hold")
+    equal(members("meter=bakery", by="home"), [], "a filter shows no hidden row")
     for condition, cause in (("meter==roof", "is no condition"), ("metre=roof", "metre"),
                              ("since>soon", "since")):
-        done = office.bench.run("row", "list", SOLAR, "member", "--where", condition, code=(1, 2),
+        done = office.bench.run("row", "list", SOLAR, "point", "--where", condition, code=(1, 2),
                                 profile=office.profiles[OWN])
         check(cause in done.stderr, f"{condition} is refused")
 
@@ -120,9 +120,11 @@ def bad_files(office: Office) -> None:
 
 def foreign_list(office: Office) -> None:
     office.store("--owner", "enedis")
-    foreign = office.stored.with_name("enedis.csv")
-    check("list of enedis" in office.export("--people", foreign, code=1).stderr,
+    foreign, before = office.stored.with_name("enedis.csv"), office.files()
+    office.restore({path: content for path, content in before.items() if path.stem != OWN})
+    check(f"{OWN} has no stored list" in office.export(code=2).stderr,
           "another party's list supplies no bank file")
+    office.restore(before)
     foreign.unlink()
     foreign.with_suffix(".db").unlink()
     check("only a party" in office.refusal(office.file, "--owner", "roof", code=1),
@@ -153,7 +155,7 @@ def personal_export(office: Office) -> None:
     office.restore(before)
 
 
-def released_jobs(office: Office) -> None:
+def jobs_without_index(office: Office) -> None:
     """With a list as release 0.3.0 left it."""
     before, whole, bench = office.files(), office.with_addresses().read_bytes(), office.bench
     office.restore({office.stored: whole})
@@ -173,12 +175,12 @@ def released_jobs(office: Office) -> None:
         equal(job("bills", month="2026-07", lang="en")["exit"], 0, "a job bills without an index")
         few = whole[:whole.index(b"bakery,")]
         equal((job("directory-store", few + b"bakery,Hol")["exit"],
-               job("directory-store", few, check="true")["exit"], office.stored.read_bytes()),
-              (2, 1, whole), "a cut-off upload is refused, and a short one fails its check")
-        stored = job("directory-store", few)
+               job("directory-store", few)["exit"], office.stored.read_bytes()),
+              (2, 1, whole), "a cut-off upload is refused, and so is a short one")
+        stored = job("directory-store", few, **{"remove-missing": "true"})
         equal((json.loads(stored["output"])["people"], stored["files"], office.stored.read_bytes()),
               ([{"party": OWN, "name": f"Holder {OWN}", "role": False}], [], few),
-              "the released call still stores the short one")
+              "unless it is meant")
         job("directory-forget", who="home", force="true")
         index = office.stored.with_suffix(".db").read_bytes()
         check(b"Holder bakery" in index and b"Holder home" not in index,
@@ -215,7 +217,7 @@ def main(bench: Any, _args: object) -> None:
     office = Office(bench)
     office.enrol("roof", "home")
     for part in (without_index, replaced_by_operator, searched, filtered, saved_again, bad_files,
-                 foreign_list, personal_export, released_jobs, erased_from_workbook,
+                 foreign_list, personal_export, jobs_without_index, erased_from_workbook,
                  marked_person.check_export_and_erasure):
         part(office)
 

@@ -11,7 +11,7 @@ from typing import Any
 
 import harness
 import play_bank
-from bank_desk import OWN, SOLAR
+from bank_desk import OWN, SOLAR, deploy_community, hand_over
 from directory_office import MEMBERS, Office, sign
 from harness import check, equal
 from wall_clock import Clock
@@ -92,7 +92,6 @@ def seen_by_others(office: Office) -> None:
 
 
 def changed_account(office: Office) -> None:
-    outdated = office.variant(office.file.read_bytes())
     old, _ = office.move_account("roof", 1)
     unsigned(office, "directory", "store", SOLAR, office.file)
     equal((office.paid()["roof"], office.names("roof")["own"]["proof"]["values"][0]), (old, old),
@@ -115,14 +114,13 @@ def changed_account(office: Office) -> None:
     confirm(office, "roof", "roof")
     check("roof" not in office.paid(), "her own key, which the owner may have, ends no wait")
     confirm(office, "roof", CHECKER)
-    equal(office.paid("--people", office.file)["roof"], new, "the checker's confirmation does")
+    equal(office.paid()["roof"], new, "the checker's confirmation does")
 
     records = office.desk.records()
-    check("of roof differ" in office.export("--people", outdated, code=1).stderr,
-          "an old list stops the export and names her")
     office.stored.write_bytes(office.file.read_bytes().replace(
         new.encode(), play_bank.iban("DE", 666).encode()))
-    check("of roof differ" in office.export(code=1).stderr, "so does an edit on disk")
+    check("of roof differ" in office.export(code=1).stderr,
+          "an edit on disk stops the export and names her")
     equal(problems(office.verify(code=1)), [("roof", "edited")], "which verify finds")
     office.store()
     equal(office.desk.records(), records, "nothing was recorded")
@@ -217,12 +215,7 @@ def handover(office: Office, clock: Clock) -> None:
                 "\r\nbakery,H")
     office.store()
     day = datetime.date.today() + datetime.timedelta(12)
-    text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8").split("\ntest ")[0]
-    text = re.sub(r"version (\d+) effective \S+ replaces \d+", lambda m:
-                  f"version {int(m[1]) + 1} effective {day} replaces {m[1]}", text)
-    rules = Path(office.desk.path("next.rules"))
-    rules.write_text(text.replace(f'"{OWN}"', f'"{SUCCESSOR}"'), "utf-8")
-    office.bench.run("contract", "deploy", str(rules))
+    hand_over(office.desk, SUCCESSOR, day)
     office.owner = SUCCESSOR
     advance(office, clock, 15)
     check(set(office.paid()) >= set(MEMBERS), "the successor pays from the inherited list")
@@ -245,10 +238,8 @@ def handover(office: Office, clock: Clock) -> None:
 
 
 def imported_members(office: Office) -> None:
-    contract, rules = "solar.second", Path(office.desk.path("second.rules"))
-    text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
-    rules.write_text(text.replace(SOLAR, contract), "utf-8")
-    office.bench.run("contract", "deploy", str(rules))
+    contract = "solar.second"
+    deploy_community(office.bench, contract)
 
     def run(account: int, *options: object) -> Any:
         file = office.variant(f"Member number,Meter,Name,IBAN\norganiser,,Club,\n"

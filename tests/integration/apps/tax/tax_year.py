@@ -70,9 +70,7 @@ class City:
 
     def letters(self, kind, selection, party=OFFICE):
         (self.work / "some.pdf").unlink(missing_ok=True)
-        self.run(f"letter write {kind} {TAX} {selection} --people people.csv --lang fr"
-                 " --pdf some.pdf",
-                 party=party)
+        self.run(f"letter write {kind} {TAX} {selection} --lang fr --pdf some.pdf", party=party)
         return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
 
     def dues(self, party, reader=OFFICE, contract=TAX):
@@ -114,10 +112,11 @@ def spring(city):
     city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
-    says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
-    check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
-          "a valid account causes no warning")
+    city.run(f"directory store {TAX} typo.csv --directory typo")
+    says(city.run(f"letter write tax-notice {TAX} --directory typo"), "need a valid IBAN")
     city.guide("directory store")
+    check("IBAN" not in city.run(f"letter write tax-notice {TAX}"),
+          "a valid account causes no warning")
     check("mistyped" not in city.guide("request import"), "a right roll causes no warning")
     mistyped_roll(city)
     says(city.guide("letter write tax-notice"), "4 letters, 2185.66 EUR")
@@ -131,19 +130,19 @@ def spring(city):
           "without a mandate she transfers")
     city.run(f"dues show {TAX} {OMAR}", 1, LEA)  # a neighbour is refused, and is not told "nothing"
     equal(city.letters("tax-notice", YEAR, LEA), [lea], "a taxpayer prints only her own notice")
-    says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
-    says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
+    says(city.run(f"letter write tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
+    says(city.run(f"letter write tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
     return re.search(r"RF\d\d ?TF10 ?01", lea)[0].replace(" ", "")
 
 
 def notice(city, options):
     shutil.rmtree(city.work / "one", ignore_errors=True)
-    city.run(f"letters tax-notice {TAX} bill:TF-1001 --out one {options}")
+    city.run(f"letter write tax-notice {TAX} bill:TF-1001 --out one {options}")
     return (city.work / "one/notice-TF-1001.pdf").read_bytes()
 
 
 def reprints(city):
-    sent = notice(city, "--people people.csv")
+    sent = notice(city, "")
     city.go("04-20")
     people = (city.work / "people.csv").read_text("utf-8")
     (city.work / "left.csv").write_text(re.sub(".*Léa Martin.*\n", "", people), "utf-8")
@@ -205,7 +204,7 @@ def summer(city, reference):
          "Échéances suivantes -413,33", "À payer 94,17")
     equal(city.dues(LEA, LEA)["TF-1001"][0], (9417, f"{YEAR}-06-29", "transfer", "overdue"),
           "arrears that she paid only on 5 July would make her next instalment late")
-    city.run(f"letters tax-reminder {TAX} --original --out sent")
+    city.run(f"letter write tax-reminder {TAX} --original --out sent")
     equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
     check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
     says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
@@ -224,7 +223,8 @@ def corrected_list(city):
          "2 would be accepted, 0 rejected")
     signed = (city.work / "corrections.jsonl").read_text()
     (city.work / "forged.jsonl").write_text(signed.replace("Garage", "Abri"))
-    says(city.run(f"sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2", "changed")
+    says(city.run(f"request sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2",
+         "changed")
     says(city.guide(f"request sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER),
          "Surface")
     for _ in range(2):
