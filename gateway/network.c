@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
+#include "base/utf8.h"
 #include "clients/core/profile.h"
 #include "crypto/keyfile.h"
 
@@ -80,9 +81,7 @@ err network_load(const char *path, json_t **ret, struct errtext *reterr)
     buf_init(&file, PROFILE_BYTES_MAX);
     err e = keyfile_read_public(path, &file, reterr);
     if (!failed(e)) {
-        if (bytes_has_prefix(buf_bytes(&file), bytes_text("\xef\xbb\xbf"))) {
-            buf_consume(&file, 3);
-        }
+        buf_consume(&file, file.size - utf8_without_mark(buf_bytes(&file)).size);
         *ret = json_loadb(file.size > 0 ? (const char *)file.data : "", file.size,
                           JSON_REJECT_DUPLICATES, &where);
         e = *ret != NULL ? e

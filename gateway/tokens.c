@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/utf8.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
 #include "gateway/tls_files.h"
@@ -67,7 +68,7 @@ void tokens_close(struct tokens *t)
 /* Strips the byte order mark and white space that an editor may add around the secret. */
 static bool trim_secret(struct bytes file, struct bytes *ret)
 {
-    size_t from = bytes_has_prefix(file, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
+    size_t from = file.size - utf8_without_mark(file).size;
     while (from < file.size && file.data[from] <= ' ') {
         from++;
     }

@@ -1,12 +1,13 @@
 #include "cli/authoring/normalize.h"
 
-#include <iconv.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/require.h"
 #include "base/utf8.h"
 #include "input/json_access.h"
+#include "input/text_encoding.h"
 #include "rules/syntax/confusables.h"
 #include "rules/tools/normalize.h"
 
@@ -41,23 +42,6 @@ static void note(void *to, const struct rules_normalized *m)
     }
 }
 
-/* False: it is not that encoding after all. */
-static bool decode(struct bytes file, const char *encoding, struct buf *out)
-{
-    iconv_t convert = iconv_open("UTF-8", encoding);
-    require((intptr_t)convert != -1); /* the C library brings them all */
-    size_t left = file.size;
-    size_t room = 3 * file.size;
-    char *in = (char *)file.data;
-    char *to = (char *)buf_room(out, room);
-    const bool whole = to != NULL && iconv(convert, &in, &left, &to, &room) != (size_t)-1;
-    if (whole) {
-        buf_added(out, 3 * file.size - room);
-    }
-    iconv_close(convert);
-    return whole;
-}
-
 static bool is_plain_text(struct bytes text)
 {
     for (size_t i = 0; i < text.size; i++) {
@@ -68,28 +52,40 @@ static bool is_plain_text(struct bytes text)
     return utf8_valid(text);
 }
 
-json_t *mending_run(struct bytes file, struct buf *out)
+/* Returns the file's encoding, or NULL after a fault. The caller frees *ret. */
+static const char *decode(struct bytes file, const char *path, struct findings *f, char **ret,
+                          size_t *ret_size)
 {
-    static const char *const ENCODINGS[CONFUSABLE_DOCUMENT + 1] = {
-        [CONFUSABLE_UTF16_LE] = "UTF-16LE",
-        [CONFUSABLE_UTF16_BE] = "UTF-16BE",
-        [CONFUSABLE_WINDOWS_1252] = "Windows-1252"};
-    const enum confusable_encoding encoding = confusable_encoding_of(file);
+    FILE *in = fmemopen((void *)(uintptr_t)file.data, file.size, "r");
+    FILE *out = open_memstream(ret, ret_size);
+    require(in != NULL && out != NULL);
+    const char *encoding = text_encoding_of(in, NULL, path, f);
+    if (encoding != NULL) {
+        (void)text_convert(in, encoding, out, NULL);
+    }
+    fclose(out);
+    fclose(in);
+    return encoding;
+}
+
+json_t *mending_run(struct bytes file, const char *path, struct findings *f, struct buf *out)
+{
     json_t *changes = json_array();
-    struct buf decoded;
-    buf_init(&decoded, 3 * file.size + 1);
-    const bool converted =
-        ENCODINGS[encoding] != NULL && decode(file, ENCODINGS[encoding], &decoded);
-    const struct bytes text = converted ? buf_bytes(&decoded) : file;
-    if (encoding == CONFUSABLE_DOCUMENT || !is_plain_text(text)) {
+    char *decoded = NULL;
+    size_t size = 0;
+    const bool is_text = file.size > 0 && confusable_encoding_of(file) != CONFUSABLE_DOCUMENT;
+    const char *encoding = is_text ? decode(file, path, f, &decoded, &size) : NULL;
+    const bool is_converted = encoding != NULL && strcmp(encoding, "UTF-8") != 0;
+    const struct bytes text = is_converted ? bytes_of(decoded, size) : file;
+    if (encoding == NULL || !is_plain_text(text)) {
         buf_put_bytes(out, file);
     } else {
-        if (converted) {
-            (void)entry_of(changes, ENCODINGS[encoding], "code", "UTF-8");
+        if (is_converted) {
+            (void)entry_of(changes, encoding, "code", "UTF-8");
         }
         rules_normalize(text, out, changes, note);
     }
-    buf_done(&decoded);
+    free(decoded);
     return changes;
 }
 

@@ -14,6 +14,7 @@ const struct option COMMON_OPTIONS[] = {
      "client profile: node addresses and credentials; default:\n"
      "$CONCORDAT_PROFILE, then ~/.config/concordat/profile.json",
      false},
+    {"encoding", "NAME", "encoding of input files that are not UTF-8, such as windows-1252", false},
     {"passphrase-file", "FILE",
      "passphrases for encrypted keys, one per line; default:\n"
      "$CONCORDAT_PASSPHRASE_FILE, then a prompt",

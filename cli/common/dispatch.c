@@ -13,6 +13,7 @@
 #include "cli/common/help.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/suggestion.h"
+#include "input/text_encoding.h"
 
 enum { NAME_WORDS_MAX = 3, NAME_SIZE = 96 };
 
@@ -40,7 +41,7 @@ static bool is_help(const char *word)
 static size_t global_option_words(const char *word)
 {
     static const char *const WITH_VALUE[] = {"--profile", "--passphrase-file", "--node",
-                                             "--deadline"};
+                                             "--deadline", "--encoding"};
     const size_t size = strcspn(word, "=");
     for (size_t i = 0; i < sizeof WITH_VALUE / sizeof *WITH_VALUE; i++) {
         if (strlen(WITH_VALUE[i]) == size && strncmp(word, WITH_VALUE[i], size) == 0) {
@@ -281,6 +282,10 @@ static int run_match(const struct command_table *table, const struct heading *h,
     take_contract(&g);
     g.json = given_has(&g, "json");
     passphrase_file(given_value(&g, "passphrase-file"));
+    if (!text_encoding_set(given_value(&g, "encoding"))) {
+        return complain(EXIT_USAGE, "--encoding %s: unknown; `iconv --list` shows all names",
+                        given_value(&g, "encoding"));
+    }
     if (g.argument_count < c->arguments_min || g.argument_count > c->arguments_max) {
         return complain(EXIT_USAGE, "usage: concordat %s %s [options]; see --help", c->name,
                         c->arguments);

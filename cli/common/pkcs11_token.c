@@ -7,6 +7,7 @@
 #include <p11-kit/p11-kit.h>
 
 #include "base/mem.h"
+#include "base/utf8.h"
 #include "cli/common/passphrase.h"
 #include "crypto/keyfile.h"
 
@@ -141,9 +142,7 @@ static err read_pin_file(const char *source, struct buf *pin, struct errtext *re
 {
     const char *path = strncmp(source, "file:", 5) == 0 ? source + 5 : source;
     TRY(keyfile_read_secret(path, pin, reterr));
-    if (bytes_has_prefix(buf_bytes(pin), bytes_text("\xef\xbb\xbf"))) {
-        buf_consume(pin, 3);
-    }
+    buf_consume(pin, pin->size - utf8_without_mark(buf_bytes(pin)).size);
     while (pin->size > 0 &&
            (pin->data[pin->size - 1] == '\n' || pin->data[pin->size - 1] == '\r')) {
         pin->size--;

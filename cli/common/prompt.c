@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/utf8.h"
 
 #ifdef HAVE_LIBEDIT
 #include <histedit.h>
@@ -139,8 +140,9 @@ char *prompt_next(struct prompt *in, const char *words)
     while (size > 0 && (line[size - 1] == '\n' || line[size - 1] == '\r')) {
         line[--size] = '\0';
     }
-    if (in->number == 1 && size >= 3 && memcmp(line, "\xEF\xBB\xBF", 3) == 0) {
-        memmove(line, line + 3, size - 2);
+    if (in->number == 1) {
+        const struct bytes text = utf8_without_mark(bytes_text(line));
+        memmove(line, text.data, text.size + 1);
     }
     return line;
 }

@@ -10,6 +10,7 @@
 #include "base/hex.h"
 #include "base/name.h"
 #include "base/require.h"
+#include "base/utf8.h"
 #include "clients/core/addresses.h"
 #include "crypto/keyfile.h"
 
@@ -251,17 +252,15 @@ static err take_all(struct reading *r, json_t *root)
     return check_caller(r);
 }
 
-/* Editors on Windows begin a file with a byte order mark. */
 static err load(const char *path, json_t **ret, struct errtext *reterr)
 {
-    static const char MARK[] = "\xef\xbb\xbf";
     struct buf text;
     json_error_t where;
     buf_init(&text, PROFILE_BYTES_MAX);
     FILE *f = fopen(path, "rbe"); /* it may be a pipe */
     uint8_t *room = buf_room(&text, PROFILE_BYTES_MAX);
     const size_t size = f == NULL ? 0 : fread(room, 1, PROFILE_BYTES_MAX, f);
-    const size_t skip = bytes_has_prefix(bytes_of(room, size), bytes_text(MARK)) ? strlen(MARK) : 0;
+    const size_t skip = size - utf8_without_mark(bytes_of(room, size)).size;
     err e = err_ok();
     if (f == NULL || ferror(f)) {
         e = err_fail(reterr, ERR_NOT_FOUND, "unable to open %s: %s", path, strerror(errno));

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/utf8.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
 
@@ -97,9 +98,7 @@ static err check(json_t *file, struct errtext *reterr)
 static err add_text(struct bytes text, const char *name, bool local, struct buf *out,
                     struct errtext *reterr)
 {
-    if (bytes_has_prefix(text, bytes_text("\xef\xbb\xbf"))) {
-        text = bytes_of(text.data + 3, text.size - 3);
-    }
+    text = utf8_without_mark(text);
     json_error_t error;
     json_t *file = json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, &error);
     const err e = file == NULL

@@ -20,11 +20,7 @@ static bool is_one_of(uint8_t c, const char *set)
 
 void json_scan_init(struct json_scan *s, struct bytes text, struct json_fault *fault)
 {
-    const struct bytes mark = bytes_text("\xef\xbb\xbf");
-    *s = (struct json_scan){.text = text, .fault = fault};
-    if (bytes_has_prefix(text, mark)) {
-        s->text = bytes_of(text.data + mark.size, text.size - mark.size);
-    }
+    *s = (struct json_scan){.text = utf8_without_mark(text), .fault = fault};
 }
 
 void json_scan_done(struct json_scan *s)

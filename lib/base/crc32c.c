@@ -1,7 +1,5 @@
 #include "base/crc32c.h"
 
-#include <limits.h>
-
 #include <isa-l/crc.h>
 
 #include "base/require.h"
@@ -10,6 +8,6 @@
 uint32_t crc32c(uint32_t crc, const void *data, size_t size)
 {
     require(data != NULL || size == 0);
-    require(size <= INT_MAX);
+    require(size <= INT32_MAX);
     return ~crc32_iscsi((unsigned char *)(uintptr_t)data, (int)size, ~crc);
 }

@@ -4,6 +4,16 @@
 
 #include "base/bytes.h"
 
+#define UTF8_MARK "\xef\xbb\xbf"
+
+/* Without the byte order mark with which editors on Windows begin a file. */
+static inline struct bytes utf8_without_mark(struct bytes text)
+{
+    const struct bytes mark = bytes_text(UTF8_MARK);
+    return bytes_has_prefix(text, mark) ? bytes_of(text.data + mark.size, text.size - mark.size)
+                                        : text;
+}
+
 /* Valid UTF-8: shortest forms only, no surrogates, at most U+10FFFF. NUL counts as valid. */
 bool utf8_valid(struct bytes text);
 

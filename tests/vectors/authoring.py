@@ -425,6 +425,8 @@ MENDED: list[tuple[str, Callable[[], bytes], Wanted]] = [
     ("a zero-width space in a note", edited("a note", "a no\u200bte"),
      "no invisible characters; this is a zero-width space"),
 ]
+UNMARKED = {"UTF-16 without a mark": " --encoding UTF-16BE",
+            "Windows-1252": " --encoding windows-1252"}
 UNMENDED: list[tuple[str, Callable[[], bytes], Wanted]] = [
     ("an accent", edited("amount", "énergie"), "names are written without accents: energie"),
     ("an umlaut", edited("amount", "gebühr"), "without accents: gebuehr"),
@@ -457,7 +459,9 @@ def characters(desk: Desk) -> None:
         desk.refuses("10 " + title, make(), said)
         desk.quiet("fmt x.rules --check", 1)
         desk.expect(desk.read("x.rules") == make(), "--check has changed the file")
-        desk.run("fmt x.rules --write", "mended: ")
+        if title in UNMARKED:
+            desk.run("fmt x.rules --write", "name its encoding", 1)
+        desk.run("fmt x.rules --write" + UNMARKED.get(title, ""), "mended: ")
         desk.expect(desk.read("x.rules") == CLEAN.encode(), f"{desk.read('x.rules')!r}")
     for title, make, said in UNMENDED:
         desk.refuses("10 " + title, make(), said)

@@ -13,6 +13,8 @@
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
+#include "apps/formats/table/stored_text.h"
+#include "apps/formats/table/utf8_copy.h"
 #include "base/name.h"
 #include "base/require.h"
 #include "cli/common/show.h"
@@ -91,17 +93,21 @@ static err read_file(struct list_store *s, const char *path)
     }
     people_read(path, s->request.law->name, &s->people, &s->findings);
     people_check_mandates(&s->people, &s->findings);
-    return keyfile_read_public(path, &s->content, why(s));
+    if (s->findings.fault_count > 0) {
+        return keyfile_read_public(path, &s->content, why(s));
+    }
+    const bool stored =
+        stored_text_is_at(path, s->request.law->name) && stored_text_has_index(path);
+    return utf8_copy(path, stored, &s->content, &s->findings, why(s));
 }
 
 /* ---- partial files ---- */
 
-/* In UTF-16, a zero byte may follow the line feed. A workbook has checksums instead. */
+/* A workbook has checksums instead. */
 static bool ends_within_line(struct bytes content)
 {
-    require(content.size >= 2);
+    require(content.size > 0);
     const uint8_t *last = &content.data[content.size - 1];
-    last -= *last == '\0';
     return *last != '\n' && *last != '\r' && !bytes_has_prefix(content, bytes_text("PK\3\4"));
 }
 

@@ -1,6 +1,7 @@
 #include "apps/common/letters/labels.h"
 
 #include "base/scoped.h"
+#include "base/utf8.h"
 #include "cli/template/modules.h"
 #include "crypto/keyfile.h"
 #include "input/json_access.h"
@@ -70,10 +71,9 @@ static void merge_matching(json_t *files, const struct rules_program *program, s
 static err parse(const char *path, struct bytes text, const struct rules_program *program,
                  struct labels *ret, struct errtext *reterr)
 {
-    const size_t mark = bytes_has_prefix(text, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
+    text = utf8_without_mark(text);
     json_error_t error;
-    json_t *file = json_loadb((const char *)text.data + mark, text.size - mark,
-                              JSON_REJECT_DUPLICATES, &error);
+    json_t *file = json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, &error);
     if (file == NULL) {
         return err_fail(reterr, ERR_INVALID, "%s: line %d: %s", path, error.line, error.text);
     }

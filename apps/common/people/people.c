@@ -272,7 +272,7 @@ static void take_rows(struct reading *r)
 static void read_file(struct reading *r, const char *path)
 {
     people_init(r->people);
-    const bool readable = list_read(path, r->findings, &r->list);
+    const bool readable = list_read_people(path, r->contract, r->findings, &r->list);
     if (readable && list_find_header(&r->list, score_header, r)) {
         take_rows(r);
     } else if (readable) {

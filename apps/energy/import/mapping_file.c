@@ -7,29 +7,21 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/scoped.h"
+#include "cli/common/dispatch.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 #include "config/config_file.h"
+#include "input/text_encoding.h"
 
 /* --without is not among them: a missing member must be confirmed each time. */
 static const char *const ANSWERS[] = {
-    "unit",       "zone",       "stamped",   "dates",     "decimal",           "meter-id",
-    "step",       "steps",      "plausible", "leave-out", "ignore-allocation", "allocation-files",
-    "rest-files", "consumption"};
+    "unit",       "zone",        "stamped",   "dates",     "decimal",           "meter-id",
+    "step",       "steps",       "plausible", "leave-out", "ignore-allocation", "allocation-files",
+    "rest-files", "consumption", "encoding"};
 
 enum { ANSWER_COUNT = sizeof ANSWERS / sizeof *ANSWERS, OUTPUT_MAX = 1 << 20 };
 enum { KIND_ANSWER = CONFIG_CUSTOM, KIND_LAYOUT };
-
-static const struct option *option_named(const struct given *g, const char *name)
-{
-    const struct option *o = g->command->options;
-    while (strcmp(o->name, name) != 0) {
-        o++;
-        require(o->name != NULL);
-    }
-    return o;
-}
 
 static bool has_answer(const struct given *g, const struct option *o, const char *text)
 {
@@ -55,7 +47,7 @@ static err load_item(const struct config_value *v, const struct config_key *k, v
         f->layouts[f->layout_count++] = text;
         return err_ok();
     }
-    const struct option *o = option_named(g, k->name);
+    const struct option *o = command_option(g->command, k->name);
     if (o->placeholder == NULL && strcmp(text, "true") != 0) {
         return strcmp(text, "false") == 0 ? err_ok()
                                           : config_value_refuse(v, "true or false is expected");
@@ -70,7 +62,7 @@ static err load_item(const struct config_value *v, const struct config_key *k, v
 static err load_value(const struct config_value *v, const struct config_key *k, void *target)
 {
     const struct mapping_file *f = target;
-    const bool list = k->kind == KIND_LAYOUT || option_named(&f->given, k->name)->repeats;
+    const bool list = k->kind == KIND_LAYOUT || command_option(f->given.command, k->name)->repeats;
     return list ? config_value_list(v, load_item, k, target) : load_item(v, k, target);
 }
 
@@ -127,6 +119,9 @@ err mapping_file_open(const struct given *g, struct mapping_file **ret, struct e
     *ret = mapping_file_new(g);
     if (given_has(g, "mapping")) {
         TRY(load(*ret, given_value(g, "mapping"), reterr));
+    }
+    if (!text_encoding_set(given_value(&(*ret)->given, "encoding"))) {
+        return err_fail(reterr, ERR_INVALID, "%s: unknown encoding", given_value(g, "mapping"));
     }
     for (size_t i = 0; given_each(g, "column", i) != NULL; i++) {
         TRY(set_column(*ret, given_each(g, "column", i), reterr));
@@ -197,7 +192,7 @@ static err save(struct mapping_file *f, const struct meter *m, const char *path,
     }
     for (size_t i = 0; i < ANSWER_COUNT; i++) {
         if (given_has(g, ANSWERS[i])) {
-            put_key(&out, ANSWERS[i], answer_json(g, option_named(g, ANSWERS[i])));
+            put_key(&out, ANSWERS[i], answer_json(g, command_option(g->command, ANSWERS[i])));
         }
     }
     json_t *layouts = json_array();

@@ -181,7 +181,8 @@ static bool read_member_list(const char *path, const char *contract, struct list
     if (is_edited || !is_sound) {
         return !is_sound || score_header(NULL, &ret->header) > 0;
     }
-    return list_read(path, unused, ret) && list_find_header(ret, score_header, NULL);
+    return list_read_people(path, contract, unused, ret) &&
+           list_find_header(ret, score_header, NULL);
 }
 
 bool member_points_read(const char *path, const char *contract, bool per_meter,

@@ -5,7 +5,7 @@
 
 static size_t more_text(void *from, uint8_t *to, size_t size)
 {
-    return source_text(from, to, size);
+    return source_bytes(from, to, size);
 }
 
 bool document_xml(struct source *s, struct take *t, struct xml *x)

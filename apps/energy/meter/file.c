@@ -9,7 +9,6 @@
 
 static const struct document_format *const DOCUMENTS[] = {&FORMAT_SDAT, &FORMAT_GREEN_BUTTON,
                                                           &FORMAT_MSCONS, &FORMAT_EDA_RECORD};
-static const char *const ENCODINGS[] = {"UTF-8", "UTF-16", "UTF-16", "Windows-1252"};
 enum { BEGIN_BYTES = 4096 };
 
 static const char HOW_TO_SAVE[] =
@@ -27,7 +26,7 @@ static void tell_table(const struct table *t, const struct layout *l, const char
     struct place at = {.file = t->source->name, .sheet = t->sheet};
     char text[80] = "";
     if (t->sheet == NULL) {
-        snprintf(text, sizeof text, "; %s, separated by %s", ENCODINGS[t->source->encoding],
+        snprintf(text, sizeof text, "; %s, separated by %s", t->source->encoding,
                  t->separator == '\t'  ? "tabs"
                  : t->separator == ';' ? "';'"
                                        : "','");
@@ -223,9 +222,8 @@ void file_read(const char *path, struct take *take)
     }
     if (workbook_known(&s)) {
         read_workbook(&s, path, take);
-    } else {
-        source_recognise(&s);
-        struct bytes text = bytes_of(begin, source_text(&s, begin, sizeof begin));
+    } else if (source_decode(&s, take->findings)) {
+        struct bytes text = bytes_of(begin, source_bytes(&s, begin, sizeof begin));
         if (!read_document(&s, text, take)) {
             read_text(&s, path, text, take);
         }

@@ -55,7 +55,7 @@ struct mscons {
 static int next_char(struct reader *r)
 {
     if (r->at == r->size) {
-        r->size = source_text(r->source, r->block, BLOCK_BYTES);
+        r->size = source_bytes(r->source, r->block, BLOCK_BYTES);
         r->at = 0;
         if (r->size == 0) {
             return -1;

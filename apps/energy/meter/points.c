@@ -108,7 +108,7 @@ void points_read(const char *path, struct points_list *ret, struct findings *ret
 {
     struct reading_list r = {.list = ret, .point = 1, .side = 2};
     *ret = (struct points_list){0};
-    (void)file_rows(path, &r.table, &r.findings, take_row, &r);
+    file_rows(path, false, &r.table, &r.findings, take_row, &r);
     if (r.findings.fault_count == 0 && ret->count == 0) {
         struct place at = {.file = path};
         find_fault(&r.findings, &at, bytes_of(NULL, 0), "there is no meter in this list");

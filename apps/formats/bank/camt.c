@@ -189,7 +189,7 @@ struct text {
 static size_t more_text(void *from, uint8_t *to, size_t size)
 {
     struct text *t = from;
-    size_t got = source_text(t->source, to, size);
+    size_t got = source_bytes(t->source, to, size);
     size_t blank = 0;
     while (!t->begun && blank + 1 < got && to[blank] <= ' ') {
         blank++;
@@ -205,13 +205,15 @@ static void read_text(struct camt *c, struct source *s, struct place at)
     struct errtext why;
     struct text text = {.source = s};
     uint8_t begin[4096];
-    source_recognise(s);
+    if (!source_decode(s, c->findings)) {
+        return;
+    }
     const size_t size = more_text(&text, begin, sizeof begin);
     if (size == 0 || begin[0] != '<') {
         (mt940_known(bytes_of(begin, size)) ? mt940_read : csv_read_statement)(c, s, at.file);
         return;
     }
-    source_recognise(s);
+    source_rewind(s);
     text.begun = false;
     struct camt_xml *r = camt_xml_new(c, at.file, &x);
     x.more = more_text;

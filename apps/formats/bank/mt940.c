@@ -480,7 +480,7 @@ void mt940_read(struct camt *c, struct source *s, const char *name)
     size_t chunk_size = 0;
     uint8_t previous = 0;
     source_rewind(s);
-    while (!r.stopped && (chunk_size = source_text(s, chunk, sizeof chunk)) > 0) {
+    while (!r.stopped && (chunk_size = source_bytes(s, chunk, sizeof chunk)) > 0) {
         for (size_t i = 0; i < chunk_size && !r.stopped; i++) {
             if (chunk[i] == '\r' || (chunk[i] == '\n' && previous != '\r') ||
                 size + 1 == sizeof line) {

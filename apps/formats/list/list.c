@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/table/number.h"
+#include "apps/formats/table/stored_text.h"
 #include "apps/formats/table/table_file.h"
 #include "base/mem.h"
 #include "input/csv_cell.h"
@@ -72,24 +73,18 @@ static bool keep_row(void *ctx, const struct row *row)
     return true;
 }
 
-static void report_code_page(const struct list *l, const struct code_page_check *check)
+bool list_read(const char *path, struct findings *f, struct list *ret)
 {
-    const struct place at = {.file = l->path, .line = check->line};
-    if (check->line > 0) {
-        find_notice(l->findings, &at, bytes_text(check->example),
-                    "this file is not UTF-8 and is read as Windows-1252; if this word is misspelt, "
-                    "save the file as CSV UTF-8 or .xlsx");
-    }
+    return list_read_people(path, NULL, f, ret);
 }
 
-bool list_read(const char *path, struct findings *f, struct list *ret)
+bool list_read_people(const char *path, const char *contract, struct findings *f, struct list *ret)
 {
     struct loading loading = {.list = ret};
     const size_t errors = f->fault_count;
     *ret = (struct list){.path = path, .findings = f};
     arena_init(&ret->arena, (size_t)3 * LIST_BYTES_MAX);
-    const struct code_page_check check = file_rows(path, &loading.table, f, keep_row, &loading);
-    report_code_page(ret, &check);
+    file_rows(path, stored_text_is_at(path, contract), &loading.table, f, keep_row, &loading);
     ret->workbook = loading.table.separator == '\0';
     ret->date1904 = loading.table.date1904;
     return f->fault_count == errors;

@@ -28,6 +28,9 @@ struct list {
 /* Reads CSV, or a workbook's first sheet. False after an error. Free the list either way. */
 bool list_read(const char *path, struct findings *f, struct list *ret);
 
+/* The same for a file that may be this contract's stored people list. */
+bool list_read_people(const char *path, const char *contract, struct findings *f, struct list *ret);
+
 /* How many columns a row would name if it were the header; 0 if it cannot be. */
 typedef size_t list_score(void *ctx, const struct row *row);
 

@@ -2,20 +2,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <iconv.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "apps/formats/table/scratch.h"
+#include "apps/formats/table/stored_text.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/scoped.h"
-#include "base/utf8.h"
+#include "input/text_encoding.h"
 
-enum { RAW_BYTES = 64 << 10, SNIFF_BYTES = 4096 };
-
-static const char *const ENCODINGS[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "WINDOWS-1252"};
+enum { RAW_BYTES = 64 << 10, DECLARATION_BYTES = 200 };
 
 /* ---- opening ---- */
 
@@ -74,20 +72,15 @@ err source_open(const char *path, struct source *ret, struct errtext *reterr)
 
 void source_close(struct source *s)
 {
-    if (s->convert != NULL) {
-        iconv_close(s->convert);
-    }
     if (s->fd >= 0) {
         close(s->fd);
     }
-    free(s->raw);
     *s = (struct source){.fd = -1};
 }
 
 void source_rewind(struct source *s)
 {
-    s->raw_size = 0;
-    (void)lseek(s->fd, 0, SEEK_SET);
+    (void)lseek(s->fd, (off_t)s->begin, SEEK_SET);
 }
 
 size_t source_bytes(struct source *s, uint8_t *to, size_t size)
@@ -101,115 +94,74 @@ size_t source_bytes(struct source *s, uint8_t *to, size_t size)
 
 /* ---- text ---- */
 
-/* Text of the Latin alphabet in UTF-16 has a zero in every second byte. */
-static bool zeros_at(const uint8_t *data, size_t size, size_t first)
+/* What an XML declaration or an EDIFACT header names (ISO 9735, element 0001); or NULL. */
+static const char *declared_encoding(struct source *s, char ret[static 32])
 {
-    size_t zeros = 0;
-    for (size_t i = first; i < size; i += 2) {
-        zeros += data[i] == 0;
-    }
-    return size >= 4 && zeros > size / 4;
-}
-
-/* Whether all of the file is UTF-8. A character may lie across two blocks. */
-static bool all_utf8(struct source *s)
-{
-    SCOPED_FREE uint8_t *block = mem_new(1, RAW_BYTES);
-    size_t kept = 0;
-    size_t got;
-    bool valid = true;
+    char head[DECLARATION_BYTES + 1] = "";
     source_rewind(s);
-    while (valid && (got = source_bytes(s, block + kept, RAW_BYTES - kept)) > 0) {
-        size_t size = kept + got;
-        size_t whole = size;
-        /* At most three bytes of a character that is cut off wait for the rest. */
-        for (size_t back = 1; back <= 3 && back <= size; back++) {
-            uint8_t c = block[size - back];
-            if (c >= 0xc0) {
-                size_t length = c >= 0xf0 ? 4 : c >= 0xe0 ? 3 : 2;
-                whole = length > back ? size - back : size;
-                break;
-            }
-            if (c < 0x80) {
-                break;
-            }
-        }
-        valid = utf8_valid(bytes_of(block, whole));
-        kept = size - whole;
-        memmove(block, block + whole, kept);
+    (void)source_bytes(s, (uint8_t *)head, DECLARATION_BYTES);
+    const char *xml = strstr(head, "<?xml");
+    const char *attribute = xml == NULL ? NULL : strstr(xml, "encoding=");
+    if (attribute != NULL) {
+        return sscanf(attribute, "encoding=%*1[\"']%31[^\"']", ret) == 1 ? ret : NULL;
     }
-    valid = valid && kept == 0;
-    return valid;
+    if (strstr(head, "UNB+UNOC") != NULL) {
+        return "ISO-8859-1";
+    }
+    return strstr(head, "UNB+UNOD") != NULL ? "ISO-8859-2" : NULL;
 }
 
-void source_recognise(struct source *s)
+static FILE *stream_of(int fd, const char *mode)
 {
-    uint8_t head[SNIFF_BYTES];
+    FILE *stream = fdopen(dup(fd), mode);
+    require(stream != NULL);
+    return stream;
+}
+
+/* Replaces the file by a temporary one with its text. */
+static bool convert(struct source *s, FILE *in, struct findings *f)
+{
+    const int converted = scratch_open();
+    FILE *out = converted < 0 ? NULL : stream_of(converted, "w");
+    const bool is_written =
+        out != NULL && text_convert(in, s->encoding, out, NULL) && fflush(out) == 0 && !ferror(out);
+    if (!is_written) {
+        find_fault(f, &(struct place){.file = s->name}, bytes_of(NULL, 0),
+                   "its text cannot be kept in a temporary file: %s", strerror(errno));
+    }
+    if (out != NULL) {
+        fclose(out);
+        close(s->fd);
+        s->fd = converted;
+    }
+    return is_written;
+}
+
+/* Closes `in`, which stands at the first character. */
+static bool take_text(struct source *s, FILE *in, const char *encoding, struct findings *f)
+{
+    bool is_text = encoding != NULL;
+    snprintf(s->encoding, sizeof s->encoding, "%s", is_text ? encoding : "");
+    if (strcmp(s->encoding, "UTF-8") == 0) {
+        s->begin = (size_t)ftell(in);
+    } else if (is_text) {
+        is_text = convert(s, in, f);
+    }
+    fclose(in);
     source_rewind(s);
-    size_t size = source_bytes(s, head, sizeof head);
-    s->begin = 0;
-    if (bytes_has_prefix(bytes_of(head, size), bytes_of("\xef\xbb\xbf", 3))) {
-        s->begin = 3;
-        s->encoding = all_utf8(s) ? SOURCE_UTF8 : SOURCE_CP1252;
-    } else if (bytes_has_prefix(bytes_of(head, size), bytes_of("\xff\xfe", 2))) {
-        s->begin = 2;
-        s->encoding = SOURCE_UTF16LE;
-    } else if (bytes_has_prefix(bytes_of(head, size), bytes_of("\xfe\xff", 2))) {
-        s->begin = 2;
-        s->encoding = SOURCE_UTF16BE;
-    } else if (zeros_at(head, size, 1)) {
-        s->encoding = SOURCE_UTF16LE;
-    } else if (zeros_at(head, size, 0)) {
-        s->encoding = SOURCE_UTF16BE;
-    } else {
-        s->encoding = all_utf8(s) ? SOURCE_UTF8 : SOURCE_CP1252;
-    }
-    if (s->convert != NULL) {
-        iconv_close(s->convert);
-        s->convert = NULL;
-    }
-    if (s->encoding != SOURCE_UTF8) {
-        s->convert = iconv_open("UTF-8", ENCODINGS[s->encoding]);
-        require(s->convert != (iconv_t)-1); /* the C library brings them all */
-        if (s->raw == NULL) {
-            s->raw = mem_new(1, RAW_BYTES);
-        }
-    }
-    source_rewind(s);
+    return is_text;
 }
 
-/* A byte that the encoding does not have becomes a question mark. */
-static size_t convert(struct source *s, uint8_t *to, size_t size)
+bool source_decode(struct source *s, struct findings *f)
 {
-    char *out = (char *)to;
-    size_t room = size;
-    while (room == size) {
-        size_t got = source_bytes(s, s->raw + s->raw_size, RAW_BYTES - s->raw_size);
-        s->raw_size += got;
-        if (s->raw_size == 0) {
-            return 0;
-        }
-        char *in = (char *)s->raw;
-        size_t left = s->raw_size;
-        bool stuck = iconv(s->convert, &in, &left, &out, &room) == (size_t)-1 && errno != E2BIG;
-        if (stuck && left > 0 && (errno == EILSEQ || got == 0) && room > 0) {
-            size_t unit = s->encoding == SOURCE_CP1252 || left == 1 ? 1 : 2;
-            *out++ = '?';
-            room--;
-            in += unit;
-            left -= unit;
-        }
-        memmove(s->raw, in, left);
-        s->raw_size = left;
-    }
-    return size - room;
+    char name[sizeof s->encoding];
+    const char *declared = declared_encoding(s, name);
+    FILE *in = stream_of(s->fd, "r");
+    return take_text(s, in, text_encoding_of(in, declared, s->name, f), f);
 }
 
-size_t source_text(struct source *s, uint8_t *to, size_t size)
+bool source_decode_stored(struct source *s, struct findings *f)
 {
-    require(size >= 16);
-    if (s->raw_size == 0 && lseek(s->fd, 0, SEEK_CUR) == 0) {
-        (void)lseek(s->fd, (off_t)s->begin, SEEK_SET);
-    }
-    return s->convert == NULL ? source_bytes(s, to, size) : convert(s, to, size);
+    FILE *in = stream_of(s->fd, "r");
+    return take_text(s, in, stored_text_encoding(in), f);
 }

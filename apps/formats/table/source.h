@@ -5,17 +5,13 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-
-enum source_encoding { SOURCE_UTF8, SOURCE_UTF16LE, SOURCE_UTF16BE, SOURCE_CP1252 };
+#include "input/findings.h"
 
 struct source {
-    const char *name; /* for people, and where some formats write the meter's id */
-    int fd;           /* owned */
-    enum source_encoding encoding;
-    size_t begin;  /* of the text, behind a byte order mark */
-    void *convert; /* iconv_t, owned; NULL for UTF-8 */
-    uint8_t *raw;  /* owned; bytes not yet converted */
-    size_t raw_size;
+    const char *name;  /* for people, and where some formats write the meter's id */
+    int fd;            /* owned */
+    char encoding[32]; /* from which source_decode has converted it */
+    size_t begin;      /* of the text, behind a byte order mark */
 };
 
 /* IO with the reason. On failure nothing is owned. */
@@ -24,17 +20,16 @@ err source_open(const char *path, struct source *ret, struct errtext *reterr) ER
 /* Accepts an all-zero struct whose fd is -1. */
 void source_close(struct source *s);
 
-/* Back to the first byte. */
+/* Back to the first byte; after source_decode, to the first character. */
 void source_rewind(struct source *s);
 
-/* Reads raw bytes; 0 at the end. Never mixed with source_text without a rewind. */
+/* Reads bytes; 0 at the end. */
 size_t source_bytes(struct source *s, uint8_t *to, size_t size);
 
-/* Finds out the encoding: a byte order mark; else UTF-16 by its zero bytes; else UTF-8 where all
- * of it is valid; else Windows-1252. */
-void source_recognise(struct source *s);
+/* Makes the bytes UTF-8 (input/text_encoding.h). False after adding a fault. */
+bool source_decode(struct source *s, struct findings *f);
 
-/* Reads text as UTF-8 without a byte order mark; 0 at the end. size is at least 16. */
-size_t source_text(struct source *s, uint8_t *to, size_t size);
+/* The same for a stored people list (stored_text.h). */
+bool source_decode_stored(struct source *s, struct findings *f);
 
 #endif

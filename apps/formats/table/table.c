@@ -34,7 +34,7 @@ static bool fill(struct reader *r)
         r->room = r->room == 0 ? 2 * FILL_BYTES : 2 * r->room;
         r->data = mem_resize(r->data, r->room, 1);
     }
-    size_t got = source_text(r->table->source, r->data + r->size, r->room - r->size);
+    size_t got = source_bytes(r->table->source, r->data + r->size, r->room - r->size);
     r->size += got;
     r->over = got == 0;
     return got > 0;

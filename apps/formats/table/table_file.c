@@ -52,16 +52,15 @@ static void report_further_sheets(struct workbook *w, struct findings *f)
     findings_done(&quiet);
 }
 
-struct code_page_check file_rows(const char *path, struct table *t, struct findings *f,
-                                 table_on_row *on_row, void *ctx)
+void file_rows(const char *path, bool stored, struct table *t, struct findings *f,
+               table_on_row *on_row, void *ctx)
 {
     struct source s;
     struct errtext why;
-    struct code_page_check check = {0};
     uint8_t begin[BEGIN_BYTES];
     if (failed(source_open(path, &s, &why))) {
         find_fault(f, NULL, bytes_of(NULL, 0), "%s", why.text);
-        return check;
+        return;
     }
     struct workbook *w = NULL;
     if (workbook_known(&s)) {
@@ -71,14 +70,11 @@ struct code_page_check file_rows(const char *path, struct table *t, struct findi
             table_each(t, f, on_row, ctx);
             report_further_sheets(w, f);
         }
-    } else {
-        source_recognise(&s);
-        size_t size = source_text(&s, begin, sizeof begin);
+    } else if (stored ? source_decode_stored(&s, f) : source_decode(&s, f)) {
+        size_t size = source_bytes(&s, begin, sizeof begin);
         *t = (struct table){.source = &s, .separator = most_often(bytes_of(begin, size))};
         table_each(t, f, on_row, ctx);
-        check = code_page_check(&s);
     }
     workbook_free(w);
     source_close(&s);
-    return check;
 }

@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "cli/authoring/normalize.h"
 #include "cli/common/contract_paths.h"
+#include "cli/common/findings_report.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/optional_variants.h"
@@ -174,8 +175,12 @@ static int fmt_file(const struct given *g)
         code = complain_err(e, &why);
     } else { /* what compiles has nothing to mend */
         const bool whole = !failed(rules_compile(&t.env, buf_bytes(&file), &t.program, &diag));
-        json_t *normalized = whole ? json_array() : mending_run(buf_bytes(&file), &text);
-        code = fmt_text(g, &t, buf_bytes(&file), buf_bytes(&text), normalized);
+        struct findings findings = {0};
+        json_t *normalized =
+            whole ? json_array() : mending_run(buf_bytes(&file), g->arguments[0], &findings, &text);
+        code = findings_report(&findings)
+                   ? fmt_text(g, &t, buf_bytes(&file), buf_bytes(&text), normalized)
+                   : EXIT_REFUSED;
         json_decref(normalized);
     }
     buf_done(&file);

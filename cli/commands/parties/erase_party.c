@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/hex.h"
+#include "base/utf8.h"
 #include "cli/commands/parties/erase.h"
 #include "cli/commands/records/personal_data.h"
 #include "cli/common/current_level.h"
@@ -104,7 +105,6 @@ static err take_line(struct erasure_plan *p, const json_t *line)
 
 static err read_export(struct erasure_plan *p)
 {
-    static const char BOM[] = "\xef\xbb\xbf";
     FILE *file = fopen(p->path, "re");
     char *text = NULL;
     size_t room = 0;
@@ -114,7 +114,7 @@ static err read_export(struct erasure_plan *p)
         return err_fail(&p->s->why, ERR_INVALID, "%s: %s", p->path, strerror(errno));
     }
     while (!failed(e) && getline(&text, &room, file) >= 0) {
-        const char *start = text + (strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0);
+        const char *start = (const char *)utf8_without_mark(bytes_text(text)).data;
         json_auto_t *line = json_loads(start, JSON_ALLOW_NUL, NULL);
         number++;
         if (start[strspn(start, " \t\r\n")] != '\0') {

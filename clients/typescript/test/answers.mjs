@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import * as c from "concordat";
-import { BodySchema, EnvelopeSchema, Ledger, Wait } from "concordat/proto/ledger";
+import { BodySchema, EnvelopeSchema, Wait } from "concordat/proto/ledger";
 import { BaseLedger } from "./node_modules/concordat/dist/ledger.js";
 import { Link, Miss } from "./node_modules/concordat/dist/link.js";
 

@@ -21,8 +21,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     uint8_t begin[4096];
     require(s.fd >= 0);
     require(write(s.fd, data, size) == (ssize_t)size);
-    source_recognise(&s);
-    struct bytes text = bytes_of(begin, source_text(&s, begin, sizeof begin));
+    struct findings flaws = {0};
+    (void)source_decode_stored(&s, &flaws); /* it takes any bytes */
+    findings_done(&flaws);
+    struct bytes text = bytes_of(begin, source_bytes(&s, begin, sizeof begin));
     for (size_t i = 0; i < sizeof FORMATS / sizeof *FORMATS; i++) {
         if (FORMATS[i]->known(text)) {
             take_init(&t, &options, &f);

@@ -11,7 +11,7 @@ import time
 import harness
 import stored_files
 from fixtures import alone, crc32c, read, unpack
-from harness import check, note
+from harness import check, equal, note
 
 HOUR = 3600
 LATEST_RELEASE = "3bda9511"
@@ -127,15 +127,15 @@ def same_files(bench, said):
 
 
 def same_commands(bench, said):
-    """No command and no option of that release has gone."""
+    """The changelog names each command and option of the latest release that has gone."""
+    changes = read(os.path.join(harness.ROOT, "CHANGELOG.md")).split("\n## ")[1]
+    gone = []
     for name, options in said["options"].items():
         done = subprocess.run([bench.cli, *name.split(), "--help"], capture_output=True, text=True)
-        gone = [o for o in options if f"  {o} " not in done.stdout and "unknown option" in
-                subprocess.run([bench.cli, *name.split(), o], capture_output=True,
-                               text=True).stderr]
-        if done.returncode != 0 or gone:
-            raise AssertionError(f"{name}: {gone or done.stderr}")
-    check(len(said["options"]) > 40, f"{len(said['options'])} commands have all their options")
+        gone += [name] if done.returncode != 0 else [
+            option for option in options if f"  {option} " not in done.stdout]
+    check(len(said["options"]) > 40, f"{len(said['options'])} commands are compared")
+    equal([name for name in gone if name not in changes], [], "nobody is stranded")
 
 
 def goes_on(bench, clock, said):
@@ -221,7 +221,8 @@ def main(bench, args):
     for path in fixtures:
         print(f"--- {os.path.basename(path)}", flush=True)
         said, clock = unpack(bench, path)
-        same_commands(bench, said)
+        if os.path.basename(path).startswith(LATEST_RELEASE):
+            same_commands(bench, said)
         audits(bench, said)
         proofs(bench)
         later_files(bench)

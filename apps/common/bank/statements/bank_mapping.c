@@ -7,22 +7,26 @@
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 #include "config/config_file.h"
+#include "input/text_encoding.h"
 
 static const char *const DATES[] = {[METER_DATES_DMY] = "dmy", [METER_DATES_MDY] = "mdy"};
 
-/* The values are the fields, then `dates`. */
-static err load_file(struct bank_tables *b, const char *path, const char *values[BANK_FIELDS + 1])
+/* A mapping's values are the fields, and then these. */
+enum { KEY_DATES = BANK_FIELDS, KEY_ENCODING, KEY_COUNT };
+
+static err load_file(struct bank_tables *b, const char *path, const char *values[KEY_COUNT])
 {
-    struct config_key keys[BANK_FIELDS + 1];
-    for (enum bank_field f = 0; f <= BANK_FIELDS; f++) {
-        keys[f] = (struct config_key){.name = f < BANK_FIELDS ? columns_field_name(f) : "dates",
-                                      .offset = f * sizeof *values,
-                                      .kind = CONFIG_TEXT};
+    struct config_key keys[KEY_COUNT] = {
+        [KEY_DATES].name = "dates", [KEY_ENCODING].name = "encoding"};
+    for (size_t i = 0; i < KEY_COUNT; i++) {
+        keys[i].name = i < BANK_FIELDS ? columns_field_name((enum bank_field)i) : keys[i].name;
+        keys[i].offset = i * sizeof *values;
+        keys[i].kind = CONFIG_TEXT;
     }
     const struct config_schema schema = {.not_a_mapping =
                                              "not a mapping; --save-mapping writes one",
                                          .keys = keys,
-                                         .key_count = BANK_FIELDS + 1,
+                                         .key_count = KEY_COUNT,
                                          .flat = true};
     return config_file_load(&schema, path, values, &b->arena, &b->session.why);
 }
@@ -46,10 +50,13 @@ static err take_column(struct bank_tables *b, const char *text, const char *valu
 err bank_mapping_load(struct bank_tables *b, const struct bank_mapping *mapping,
                       struct columns *ret)
 {
-    const char *values[BANK_FIELDS + 1] = {NULL};
+    const char *values[KEY_COUNT] = {NULL};
     const char *text = mapping->path;
     if (text != NULL) {
         TRY(load_file(b, text, values));
+    }
+    if (text_encoding_named() == NULL && !text_encoding_set(values[KEY_ENCODING])) {
+        return err_fail(&b->session.why, ERR_INVALID, "%s: unknown encoding", text);
     }
     for (size_t i = 0; (text = mapping->columns[i]) != NULL; i++) {
         TRY(take_column(b, text, values));
@@ -57,7 +64,7 @@ err bank_mapping_load(struct bank_tables *b, const struct bank_mapping *mapping,
     for (size_t f = 0; f < BANK_FIELDS; f++) {
         ret->given[f] = values[f] != NULL && strcmp(values[f], "0") == 0 ? "" : values[f];
     }
-    text = mapping->dates != NULL ? mapping->dates : values[BANK_FIELDS];
+    text = mapping->dates != NULL ? mapping->dates : values[KEY_DATES];
     if (text == NULL) {
         return err_ok();
     }
@@ -93,6 +100,9 @@ static const char *as_yaml(struct bank_tables *b, const struct columns *c, const
             json_decref(heading);
         }
     }
+    if (text_encoding_named() != NULL) {
+        text = arena_printf(&b->arena, "%s%sencoding: %s", text, between, text_encoding_named());
+    }
     return c->dates_found == METER_DATES_ASK
                ? text
                : arena_printf(&b->arena, "%s%sdates: %s", text, between, DATES[c->dates_found]);
@@ -108,7 +118,7 @@ err bank_mapping_confirm(struct bank_tables *b, const struct bank_mapping *mappi
                                        "--save-mapping: none of the files is a table");
     }
     if (path != NULL) {
-        const char *old[BANK_FIELDS + 1] = {NULL};
+        const char *old[KEY_COUNT] = {NULL};
         if (access(path, F_OK) == 0 && failed(load_file(b, path, old))) {
             return err_fail(&b->session.why, ERR_INVALID,
                             "--save-mapping %s: this file exists and is not a mapping", path);

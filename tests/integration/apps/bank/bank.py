@@ -30,7 +30,7 @@ def lists(desk: Desk) -> None:
     other = desk.path("other.csv")
     for number, (content, said) in enumerate([
             (french.replace("été;Été\r\n", "").encode("utf-16"), None),
-            (french.replace("été;", "ete;").encode("cp1252"), None),
+            (french.replace("été;", "ete;").encode("cp1252"), "name its encoding"),
             (text.replace("00000002,", "00000020,").encode(), ".csv:3: 'FR"),
             (text.replace("2020-01-15", "04/11/2025").encode(), "as 2026-07-31"),
             (text.replace(play_bank.CREDITOR, "").encode(), "creditor identifier"),

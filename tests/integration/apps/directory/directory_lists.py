@@ -96,6 +96,12 @@ def saved_again(office: Office) -> None:
     twice = office.file.read_bytes().replace(office.desk.ibans["bakery"].encode(), iban.encode())
     equal(office.store("--dry-run", file=office.variant(twice))["shared"],
           [{"iban": iban, "parties": ["bakery", "home"]}], "a shared account is named")
+    original = office.file.read_text("utf-8")
+    czech = office.variant(original.replace("é", "ř").encode("cp1250"))
+    check("--encoding" in office.refusal(czech, code=2), "no encoding is guessed")
+    office.store("--encoding=windows-1250", file=czech)
+    equal(office.stored.read_text("utf-8-sig"), original.replace("é", "ř"), "it is stored as UTF-8")
+    office.store()
 
 
 def bad_files(office: Office) -> None:

@@ -39,7 +39,10 @@ def run(c):
           "proposed columns book nothing until they are confirmed")
     book(table, "--save-mapping", c.list, code=2)
     table.write_text("Tag;Betrag;Wofür: #\n" + rows[0], "cp1252")
-    equal(booked(table, "--column=date=1", "--column=text=Wofür: #", "--save-mapping", mapping),
+    check("--encoding windows-1252" in command("import", table, code=2).stderr,
+          "its encoding is asked for, and the mapping then keeps the answer")
+    equal(booked(table, "--column=date=1", "--column=text=Wofür: #", "--encoding=windows-1252",
+                 "--save-mapping", mapping),
           [(two, "5.00 EUR")], "the morning's table books the first payment")
     again = command("import", table, "--mapping", mapping)
     check("may be further payments" in again.stderr

@@ -86,7 +86,7 @@ static void read_text(const struct document_format *format, const char *text)
     assert_false(failed(source_open(path, &s, &why)));
     unlink(path);
     s.name = "f";
-    source_recognise(&s);
+    assert_true(source_decode(&s, &(struct findings){0}));
     assert_true(format->known(bytes_text(text)));
     point_count = 0;
     reading_count = 0;

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "input/text_encoding.h"
 #include "tests/unit/apps/energy/meter/try.h"
 
 /* 2025-11-04 10:00 and 10:15 in Paris. */
@@ -246,5 +247,6 @@ int main(void)
         cmocka_unit_test(several_files_are_one_table),
         cmocka_unit_test(halves_beside_quarters_are_split_when_asked),
     };
+    text_encoding_set("windows-1252"); /* for the files that are not UTF-8 */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

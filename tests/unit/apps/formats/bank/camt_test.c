@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "input/text_encoding.h"
 #include "tests/unit/apps/formats/bank/statement.h"
 #include "tests/unit/findings_print.h"
 
@@ -373,5 +374,6 @@ int main(void)
         cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
         cmocka_unit_test(the_opening_day_is_covered_only_if_it_has_an_entry),
         cmocka_unit_test(several_statements_are_remarked)};
+    text_encoding_set("windows-1252"); /* for the files that are not UTF-8 */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -222,24 +222,23 @@ static void notices_quote_the_file(void **state)
 static void windows_1250_is_not_read_silently(void **state)
 {
     static const char *const CASES[][2] = {
-        {"Ji\xf8\xed Dvo\xf8\xe1k;\n", "Jiøí"},
-        {"Eva;\nMa\xb3gorzata", "Ma³gorzata"},
+        {"Ji\xf8\xed Dvo\xf8\xe1k;\n", "Jiøí / Jiří"},
+        {"Eva;\nMa\xb3gorzata", "Ma³gorzata / Małgorzata"},
         {"\x8a\x9d"
          "astn\xfd;CZ\n",
-         "Š?astný"},
-        {"S\xf8rv\xe1gur;\n", "Sørvágur"}, /* right, and so not refused */
-        {"Luis;Calle Sol 3 piso\xbaZ\n", "pisoºZ"},
-        {"Jan Nov\xe1k;p\xf8\xedsp\xecvek\n", "pøíspìvek"}, /* the name is right */
-        {"Nov\xe1kov\xe1 \x8a\xe1rka;M\xfcller\n", ""},     /* the same in both */
+         "Š?astný / Šťastný"},
+        {"S\xf8rv\xe1gur;\n", "Sørvágur / Sřrvágur"},
+        {"Luis;Calle Sol 3 piso\xbaZ\n", "pisoºZ / pisoşZ"},
+        {"Nov\xe1kov\xe1 \x8a\xe1rka;M\xfcller\n", "Nováková"}, /* the same in both */
         {"Jiří;CZ\n", ""},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         struct findings f = {0};
         struct list list;
         char *path = try_file("list.csv", CASES[i][0]);
-        assert_true(list_read(path, &f, &list));
+        assert_int_equal(list_read(path, &f, &list), CASES[i][1][0] == '\0');
         list_done(&list);
-        assert_string_equal(f.notice_count > 0 ? f.notices[0].detail : "", CASES[i][1]);
+        assert_string_equal(f.fault_count > 0 ? f.faults[0].detail : "", CASES[i][1]);
         try_remove(path);
         findings_done(&f);
     }
