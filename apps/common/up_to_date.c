@@ -99,6 +99,9 @@ err up_to_date_require(struct law *law, const struct contract_needs *needs)
     for (size_t i = 0; i < law->date_count; i++) {
         const struct rules_program *version = NULL;
         TRY(law_in_force(law, law->dates[i].effective, &version));
+        if (needs->if_table != NULL && !has_table(version, needs->if_table)) {
+            continue;
+        }
         TRY(require_each(law, version, "event", needs->events, has_event));
         TRY(require_each(law, version, "table", needs->tables, has_table));
         TRY(require_each(law, version, "argument", needs->arguments, has_argument));

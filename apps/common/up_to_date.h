@@ -12,6 +12,7 @@ struct contract_needs {
     const char *const *events;
     const char *const *tables;
     const char *const *arguments; /* as "event.argument" */
+    const char *if_table;         /* if not NULL, versions without this table need nothing */
 };
 
 /* Checks the level, and every version that governs a day. Fails with DENIED, and names what is

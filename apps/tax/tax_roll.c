@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/up_to_date.h"
 #include "clients/core/rows.h"
 
 #define ROLL_BYTES_MAX ((size_t)8 << 30) /* over 1 KiB for each timer that a contract can have */
@@ -233,8 +234,12 @@ static err read_tables(struct roll *r)
     struct letters *l = r->letters;
     const struct rules_program *program = l->law.programs[0];
     if (!program_has_field(program, "assessment", "object_by") || !dues_supports(&l->law)) {
+        char upgrade[UPGRADE_COMMAND_SIZE];
+        TRY(upgrade_command(&l->law, NULL, upgrade));
         return err_fail(&l->session.why, ERR_INVALID,
-                        "%s is not made from the template tax, version 3 or later", l->contract);
+                        "%s lacks the tables of the template tax that a notice needs. If it is an "
+                        "earlier version of that template, upgrade it with %s",
+                        l->contract, upgrade);
     }
     const bool seeks = r->id != NULL && r->id[0] != '\0' && r->id[strspn(r->id, PLAIN_KEY)] == '\0';
     for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES && (i == 0 || r->first != NULL); i++) {

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "apps/common/bank/tables/bank_schema.h"
+#include "apps/common/bank/tables/bank_tables.h"
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"
@@ -15,7 +15,7 @@
 WRAPPED(match_rejected_cancels);
 WRAPPED(match_rejected_booked_share);
 WRAPPED(kept_statements);
-WRAPPED(bank_schema_checks_amounts);
+WRAPPED(bank_tables_send);
 WRAPPED(list_import_refuse_corrected);
 WRAPPED(settle_run);
 WRAPPED(local_day_minute);
@@ -47,9 +47,12 @@ json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
 }
 
 /* An order names people, but no amounts. */
-bool __wrap_bank_schema_checks_amounts(const struct rules_program *p)
+err __wrap_bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, size_t count)
 {
-    return !is_planted("order-without-amounts") && __real_bank_schema_checks_amounts(p);
+    for (size_t i = 0; i < count && is_planted("order-without-amounts"); i++) {
+        json_object_del(events[i].args, "amounts");
+    }
+    return __real_bank_tables_send(b, events, count);
 }
 
 /* A corrected list is recorded beside its first version. */

@@ -31,7 +31,7 @@ concordat_bugs = executable(
   link_args: [
     '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
     '-Wl,--wrap=match_rejected_cancels', '-Wl,--wrap=settle_run',
-    '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_schema_checks_amounts',
+    '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_tables_send',
     '-Wl,--wrap=list_import_refuse_corrected',
   ],
   dependencies: cli_dep,

@@ -140,7 +140,7 @@ static err write_key(struct run *r, struct newcomer *n)
 static err write_invitation(struct run *r, struct newcomer *n, const char **ret_path)
 {
     struct session *s = r->session;
-    TRY(invitation_read_expiry(s, r->level, &n->entry.expiry));
+    TRY(invitation_read_expiry(s, &n->entry.expiry));
     TRY(dir_make(n->folder, &s->why));
     invitation_make_code(&s->profile, &n->entry);
     const char *address = invitation_address(s, &n->entry);

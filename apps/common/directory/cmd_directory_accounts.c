@@ -8,6 +8,7 @@
 #include "apps/common/directory/registry_writer.h"
 #include "apps/common/retention/hold_events.h"
 #include "apps/formats/bank/sepa.h"
+#include "cli/common/current_level.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 
@@ -314,7 +315,8 @@ static err respond_with(struct directory_command *c, json_t *accounts, json_t *i
     }
     TRY(e);
     const json_t *account = json_array_get(accounts, 0);
-    if (confirms) {
+    if (confirms) { /* a dispute stops a payment, so it works at every level */
+        TRY(level_require_current(&c->session));
         TRY(check_iban(c, account));
     }
     TRY(find_signer(c, account, &signer));

@@ -32,16 +32,6 @@ static const char TO_FORMAT_3[] = "PRAGMA user_version = 3;"
                                   "CREATE TABLE edit (party PRIMARY KEY, pending, record);"
                                   "CREATE INDEX pending ON edit (pending) WHERE pending > 0;";
 
-static const char FROM_FORMAT_3[] = "PRAGMA user_version = 2; DROP TABLE edit;";
-
-static const char FROM_FORMAT_2[] = "PRAGMA user_version = 1;"
-                                    "ALTER TABLE person DROP invoice_address;"
-                                    "ALTER TABLE person DROP service_code;"
-                                    "ALTER TABLE person DROP order_number;"
-                                    "ALTER TABLE person DROP late_penalty;"
-                                    "ALTER TABLE person DROP recovery_fee;"
-                                    "ALTER TABLE person DROP discount;";
-
 static const char ABSORB[] =
     "DELETE FROM main.disclosure WHERE party IN (SELECT party FROM recent.person);"
     "INSERT INTO main.disclosure SELECT * FROM recent.disclosure;"
@@ -51,8 +41,8 @@ static const char ABSORB[] =
     "DELETE FROM main.source; INSERT INTO main.source SELECT * FROM recent.source;"
     "DETACH recent";
 
-/* The following two spare an edit a pass over the list. They are in no format, as older releases
- * neither need nor disturb them. */
+/* The following two spare an edit a pass over the list. They are in no format, as they are
+ * made when they are missing. */
 #define COMPACT_IBAN "upper(replace(replace(iban, ' ', ''), char(160), ''))"
 #define ACCOUNT_INDEX                                                                              \
     "CREATE INDEX IF NOT EXISTS account ON person (" COMPACT_IBAN ") WHERE iban <> '';"
@@ -97,9 +87,6 @@ static const char *const SQL[STATEMENTS] = {
     [GET_GENERATION] = "PRAGMA application_id",
     [HAS_PERSON] = "SELECT 1 FROM person WHERE party = ? LIMIT 1",
     [HAS_LISTED] = "SELECT 1 FROM person WHERE party = ? AND line > 0",
-    [HAS_ADDED_CELLS] = ("SELECT 1 FROM person WHERE invoice_address <> '' OR service_code <> '' "
-                         "OR order_number <> '' OR late_penalty <> '' OR recovery_fee <> '' "
-                         "OR discount <> '' LIMIT 1"),
     [HAS_LATER_EDITION] = "SELECT 1 FROM person WHERE line > 0 AND edition > ? LIMIT 1",
     [HAS_HIGHEST] = "SELECT 1 FROM sqlite_master WHERE name = ?",
     [GET_ANY_LISTED] = "SELECT party FROM person WHERE line > 0 LIMIT 1",
@@ -294,19 +281,6 @@ void db_begin_change(struct list_index *index)
         absorb(index, index->recent);
     }
     db_execute(index, "BEGIN");
-}
-
-void db_lower_format(struct list_index *index)
-{
-    require(index->in_memory || failed(index->failure));
-    require(index->format == FORMAT_EDITS);
-    const bool needs_columns = db_number(index, HAS_ADDED_CELLS, NULL) != 0;
-    finalize_statements(index);
-    db_execute(index, FROM_FORMAT_3);
-    if (!needs_columns) {
-        db_execute(index, FROM_FORMAT_2);
-    }
-    index->format = needs_columns ? FORMAT_ADDED_COLUMNS : FORMAT_FIRST;
 }
 
 static void check_format(struct list_index *index)

@@ -47,7 +47,6 @@ enum statement {
     GET_GENERATION,
     HAS_PERSON,
     HAS_LISTED,
-    HAS_ADDED_CELLS,
     HAS_LATER_EDITION,
     HAS_HIGHEST,
     GET_ANY_LISTED,
@@ -105,9 +104,6 @@ const char *db_column_text(sqlite3_stmt *statement, int column);
 void db_begin_change(struct list_index *index);
 
 void db_raise_format(struct list_index *index, int format);
-
-/* From FORMAT_EDITS to the oldest format that holds the rows. Discards the records of edits. */
-void db_lower_format(struct list_index *index);
 
 /* The recent edits while they are separate, or NULL. */
 struct list_index *db_recent(const struct list_index *index);

@@ -191,14 +191,6 @@ void index_replace_edits(struct list_index *index, json_t *edits)
     }
 }
 
-void index_drop_edits(struct list_index *index)
-{
-    if (index->format == FORMAT_EDITS) {
-        db_begin_change(index);
-        db_lower_format(index);
-    }
-}
-
 json_t *index_pending(struct list_index *index, int most)
 {
     json_t *parties = json_array();

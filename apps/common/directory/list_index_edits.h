@@ -33,9 +33,6 @@ json_t *index_edits(struct list_index *index);
 
 void index_replace_edits(struct list_index *index, json_t *edits);
 
-/* After the last record has gone: lets releases without edits open the index again. */
-void index_drop_edits(struct list_index *index);
-
 /* A new array of the parties whose latest edits await a signature; up to `most` from each file. */
 json_t *index_pending(struct list_index *index, int most);
 

@@ -17,6 +17,7 @@
 #include "apps/formats/table/utf8_copy.h"
 #include "base/name.h"
 #include "base/require.h"
+#include "cli/common/current_level.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "input/json_access.h"
@@ -398,6 +399,7 @@ static err open_current(struct list_store *s)
     s->signs = r->registers || s->list.registration.registered;
     TRY(check_checker(s));
     if (s->signs && !r->check) {
+        TRY(level_require_current(r->law->session));
         TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &s->writer));
     }
     TRY(stored_list_open(&s->list.stored));
@@ -577,9 +579,6 @@ err list_store_commit(struct list_store *store)
     }
     list_edits_retain(store->edits, &store->people, store->request.merge);
     index_replace_edits(list->stored.index, store->edits);
-    if (store->request.overwrite && json_object_size(store->edits) == 0) {
-        index_drop_edits(list->stored.index);
-    }
     if (store->signs) {
         const int64_t least =
             registry_next_number(registry_entries_find(&list->entries, store->request.owner));

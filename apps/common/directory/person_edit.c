@@ -10,6 +10,7 @@
 #include "apps/common/directory/lost_change.h"
 #include "apps/formats/table/meter_number.h"
 #include "base/require.h"
+#include "cli/common/current_level.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
 
@@ -529,6 +530,7 @@ static err store_registered(struct person_edit *e)
         return stored_list_save(stored);
     }
     TRY(check_no_unsigned_upload(e));
+    TRY(level_require_current(r->law->session));
     TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &e->writer));
     if (!stored->has_file) {
         TRY(create_list(e));
@@ -547,19 +549,13 @@ static err store_registered(struct person_edit *e)
     return stored_list_save(stored);
 }
 
-/* Releases up to 0.4 pay from the file of an unregistered list, whatever its index says. So the
- * file itself must lose an account, with its mandate and holder, that no longer counts. */
 static err store_unregistered(struct person_edit *e)
 {
-    const struct person *before = row_before(e);
-    const bool ends_account =
-        before != NULL && (e->request.removes || (is_filled(before->cells[PEOPLE_IBAN]) &&
-                                                  !committed_account_equal(before, &e->next)));
     if (!e->list.stored.has_file) {
         TRY(create_list(e));
     }
     list_adopt(e->list.stored.index, e->party, add_version(e));
-    return ends_account ? stored_list_rewrite(&e->list.stored) : stored_list_save(&e->list.stored);
+    return stored_list_save(&e->list.stored);
 }
 
 static err store(struct person_edit *e)

@@ -80,12 +80,6 @@ static struct rows_query query_of(const char *table, const struct bytes *keys, s
 
 /* ---- registrations ---- */
 
-/* Nodes of the first release give no reason. */
-static bool lacks_contract(const struct session *s, err e)
-{
-    return session_is_not_found(s, e) || (err_is(e, ERR_DENIED) && s->refusal.reason == 0);
-}
-
 static err read_registration(const struct law *law, const char *owner, struct registration *ret)
 {
     const struct bytes keys[] = {bytes_text(owner), bytes_text(law->name)};
@@ -102,7 +96,7 @@ static err read_registration(const struct law *law, const char *owner, struct re
         copy_party(&rows.row, "predecessor", ret->predecessor);
     }
     const err e = rows_close(&rows);
-    return lacks_contract(law->session, e) ? err_ok() : e;
+    return session_is_not_found(law->session, e) ? err_ok() : e;
 }
 
 static void add_party(struct succession *list, const char *party)

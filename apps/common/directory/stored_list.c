@@ -292,8 +292,7 @@ err stored_list_replace(struct stored_list *list, struct bytes content, const st
     return install(list, temporary, FILE_SUFFIX);
 }
 
-/* The copy keeps the file's time, which tells who has stored a list last; see returning_owner.h.
- * One of the same size is a second later, or rsync would take it for unchanged. */
+/* The copy keeps the file's time, which tells who has stored a list last; see returning_owner.h. */
 static err write_content(const struct stored_list *list, const struct buf *content, const char *to)
 {
     struct stat facts;
@@ -304,32 +303,10 @@ static err write_content(const struct stored_list *list, const struct buf *conte
         return unreadable(list->path, why(list));
     }
     TRY(keyfile_write_secret(to, buf_bytes(content), why(list)));
-    facts.st_mtim.tv_sec += (size_t)facts.st_size == buf_bytes(content).size;
     const struct timespec times[] = {{.tv_nsec = UTIME_OMIT}, facts.st_mtim};
     return utimensat(AT_FDCWD, to, times, 0) == 0
                ? err_ok()
                : err_fail(why(list), ERR_IO, "cannot set the time of %s: %s", to, strerror(errno));
-}
-
-/* The edits stay, and restore the new file from the old one after a crash. */
-err stored_list_rewrite(struct stored_list *list)
-{
-    char temporary[PATH_MAX];
-    struct people_table *table = NULL;
-    struct buf content;
-    buf_init(&content, (size_t)2 * STORED_LIST_BYTES_MAX);
-    folder_temporary(list->folder, temporary);
-    err e = stored_list_table(list, &table);
-    if (!failed(e)) {
-        edited_table_write(table, &content);
-        e = write_content(list, &content, temporary);
-    }
-    edited_table_free(table);
-    buf_done(&content);
-    TRY(e);
-    TRY(index_file(list, temporary));
-    TRY(stored_list_save(list));
-    return install(list, temporary, FILE_SUFFIX);
 }
 
 /* Without the edits, which may hide a row or add one. */

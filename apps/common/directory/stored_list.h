@@ -62,9 +62,6 @@ err stored_list_save(struct stored_list *list) ERR_MUST_USE;
 err stored_list_replace(struct stored_list *list, struct bytes content,
                         const struct people *people) ERR_MUST_USE;
 
-/* Stores the file with the edits as the file. A workbook becomes CSV. */
-err stored_list_rewrite(struct stored_list *list) ERR_MUST_USE;
-
 /* Removes the parties in an array from all files. A workbook that has one of them becomes CSV. */
 err stored_list_forget(struct stored_list *list, const json_t *parties) ERR_MUST_USE;
 

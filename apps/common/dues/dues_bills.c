@@ -150,9 +150,6 @@ static err read_hers(struct bank_tables *b, const char *payer, struct arena *a, 
     struct rows rows;
     rows_open(&rows, &b->session, &query);
     while (rows_next(&rows)) {
-        if (strcmp(field_text(&rows.row, "payer"), payer) != 0) {
-            continue; /* an older node does not filter */
-        }
         if ((ret->count & (ret->count - 1)) == 0) {
             struct dues_bill **more = arena_new(a, (2 * ret->count) + 1, sizeof *more);
             for (size_t i = 0; i < ret->count; i++) {

@@ -47,21 +47,17 @@ static void show(struct session *s, const struct invitation *v)
     char key[SIGN_PUBLIC_TEXT_SIZE];
     sign_public_print(v->key, key);
     if (s->given->json) {
-        show_json(json_pack("{ss ss ss? ss sb sI sI so*}", "party", v->party, "code", v->code,
+        show_json(json_pack("{ss ss ss? ss sb sI sI so}", "party", v->party, "code", v->code,
                             "address", address, "key", key, "new", !v->known, "keys_ended",
                             (json_int_t)ended, "other_keys", (json_int_t)others, "expires",
-                            v->expiry.seconds == 0
-                                ? NULL
-                                : show_time_json((uint64_t)v->expiry.seconds * NS_PER_S)));
+                            show_time_json((uint64_t)v->expiry.seconds * NS_PER_S)));
         return;
     }
     printf("name     %s%s\ncode     %s\naddress  %s\n\n", v->party, v->known ? "" : " (new)",
            v->code, address != NULL ? address : "none: the profile names no gateway; see --url");
-    if (v->expiry.seconds != 0) {
-        const char *given = given_value(s->given, "expires");
-        const bool has_time = given != NULL && strchr(given, ':') != NULL;
-        printf("It works once, until %s. ", has_time ? given : v->expiry.last_day);
-    }
+    const char *given = given_value(s->given, "expires");
+    const bool has_time = given != NULL && strchr(given, ':') != NULL;
+    printf("It works once, until %s. ", has_time ? given : v->expiry.last_day);
     printf("The code admits one browser, of whoever has it. To take it back:\n"
            "  concordat key revoke %s --key %s --as %s\n"
            "If the wrong person has used it already, invite again with --lost.\n",
@@ -173,7 +169,6 @@ static int invite_with_letter(struct session *s, struct invitation *v)
 static int open_as_officer(const struct given *g, struct session *s, struct key_expiry *expiry)
 {
     const char *url = given_value(g, "url");
-    uint32_t level = 0;
     if (given_value(g, "as") == NULL) {
         return complain(EXIT_USAGE, "%s needs --as OFFICER", g->command->name);
     }
@@ -184,13 +179,10 @@ static int open_as_officer(const struct given *g, struct session *s, struct key_
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = session_level(s, &level);
-    if (!failed(e) && level < 2) {
-        return session_close(s, complain(EXIT_REFUSED,
-                                         "a person signs in from level 2 of the ledger on; see "
-                                         "`concordat upgrade --help`"));
+    const err e = invitation_read_expiry(s, expiry);
+    if (err_is(e, ERR_DENIED) && given_has(g, "lost")) {
+        complain(EXIT_DONE, "no key was revoked; `concordat key revoke` works on every ledger");
     }
-    e = failed(e) ? e : invitation_read_expiry(s, level, expiry);
     return failed(e) ? session_fail(s, e) : EXIT_DONE;
 }
 
@@ -220,9 +212,9 @@ const struct command PARTY_INVITE = {
     "Create an invitation code for the web UI\n\n"
     "A new party is registered with the officer's institution; an existing party gets\n"
     "an additional key. The code represents that key, which is revoked once a browser\n"
-    "signs up with it. It is printed once and not stored. Requires feature level 2.\n\n"
-    "With --expires (level 4), or `invitation_days` in the profile, the ledger itself\n"
-    "ensures that the code works once, expires, and reads nothing.\n\n"
+    "signs up with it. It is printed once and not stored.\n\n"
+    "The ledger ensures that the code works once, reads nothing, and expires: as --expires\n"
+    "says, or else after the profile's `invitation_days`, or after 30 days.\n\n"
     "Warning: an unused code is equivalent to a password. Deliver it in person or by\n"
     "letter: --pdf writes one with a QR code.",
     OPTIONS,
@@ -233,6 +225,7 @@ const struct command PARTY_INVITE = {
 
 /* ---- a list ---- */
 
+/* Of a file that an earlier release began with codes that never expire. */
 static const char CODES_HEADER[] = "\xef\xbb\xbf"
                                    "party,name,code,address\r\n";
 static const char EXPIRING_HEADER[] = "\xef\xbb\xbf"
@@ -276,8 +269,8 @@ static err open_codes(struct mailing *m, const char *path)
         return err_fail(&m->session.why, ERR_IO, "%s: %s", path, strerror(errno));
     }
     if (pread(m->fd, start, sizeof start - 1, 0) == 0) {
-        m->has_expiry_column = m->expiry.seconds != 0;
-        return append(m, bytes_text(m->has_expiry_column ? EXPIRING_HEADER : CODES_HEADER));
+        m->has_expiry_column = true;
+        return append(m, bytes_text(EXPIRING_HEADER));
     }
     m->has_expiry_column = strcmp(start, EXPIRING_HEADER) == 0;
     return m->has_expiry_column || bytes_has_prefix(bytes_text(start), bytes_text(CODES_HEADER))

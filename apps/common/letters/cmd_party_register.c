@@ -14,9 +14,8 @@
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "input/json_access.h"
-#include "ledger/state/level.h"
 
-enum { DEFAULT_DAYS = 30, LIMIT_MAX = 1000000 };
+enum { LIMIT_MAX = 1000000 };
 
 static const struct option OPTIONS[] = {
     {"as", "OFFICER", "signer: an officer in the profile", false},
@@ -168,13 +167,7 @@ static err invite(struct registrar *r, const char *party, const char *key)
 static err invite_all(struct registrar *r)
 {
     const struct given *g = r->given;
-    struct session *s = &r->session;
-    const uint32_t days =
-        s->profile.invitation_days > 0 ? s->profile.invitation_days : DEFAULT_DAYS;
-    uint32_t level = 0;
-    TRY(session_level(s, &level));
-    TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : days, &r->expiry));
-    key_options_warn_of_long_invitation(s, &r->expiry);
+    TRY(invitation_read_expiry(&r->session, &r->expiry));
     for (size_t i = 0; given_each(g, "party", i) != NULL; i++) {
         TRY(invite(r, given_each(g, "party", i),
                    given_has(g, "dry-run") ? NULL : given_each(g, "key", i)));
@@ -184,9 +177,8 @@ static err invite_all(struct registrar *r)
 
 static void show_people(const struct registrar *r)
 {
-    const char *last_day = r->expiry.seconds == 0 ? NULL : r->expiry.last_day;
     if (r->given->json) {
-        show_json_line(json_pack("{sO ss*}", "people", r->people, "last_day", last_day));
+        show_json_line(json_pack("{sO ss}", "people", r->people, "last_day", r->expiry.last_day));
         return;
     }
     JSON_EACH (person, r->people) {

@@ -7,7 +7,6 @@
 #include "cli/governance/govern.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "ledger/state/level.h"
 
 static const char SYMBOLS[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"; /* Crockford's base 32 */
 
@@ -132,13 +131,10 @@ const char *invitation_address(struct session *s, const struct invitation *v)
                         size > 0 && url[size - 1] == '/' ? "" : "/", v->party, v->code);
 }
 
-err invitation_read_expiry(struct session *s, uint32_t level, struct key_expiry *ret)
+err invitation_read_expiry(struct session *s, struct key_expiry *ret)
 {
-    TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : s->profile.invitation_days, ret));
+    const uint32_t days = s->profile.invitation_days;
+    TRY(key_options_expiry(s, days > 0 ? days : INVITATION_DAYS_DEFAULT, ret));
     key_options_warn_of_long_invitation(s, ret);
-    if (ret->seconds == 0 && level >= LEVEL_4) {
-        complain(EXIT_DONE, "warning: without --expires, a code never expires, and only a gateway "
-                            "with a registrar ends it after its use");
-    }
     return err_ok();
 }

@@ -8,6 +8,8 @@
 #include "proto/persons.h"
 #include "proto/service.h"
 
+enum { INVITATION_DAYS_DEFAULT = 30 }; /* a letter is posted, and opened after a holiday */
+
 enum {
     SECRET_SYMBOLS = 26, /* of five bits each */
     CHECK_SYMBOLS = 4,
@@ -19,13 +21,14 @@ struct invitation {
     const char *party, *officer;
     char code[CODE_SIZE];
     uint8_t key[SIGN_PUBLIC_SIZE];
-    struct key_expiry expiry; /* none: an ordinary key, as below level 4 */
+    struct key_expiry expiry;
     bool known, lost;
     struct keys_reply had;
 };
 
-/* From --expires, or the profile's default. Warns if there is none. */
-err invitation_read_expiry(struct session *s, uint32_t level, struct key_expiry *ret) ERR_MUST_USE;
+/* From --expires, or the profile's or the built-in default. Fails with DENIED below the current
+ * feature level. */
+err invitation_read_expiry(struct session *s, struct key_expiry *ret) ERR_MUST_USE;
 
 /* Sets `known` and `had`. With closed books a name that nobody has is refused like one of others.
  * Both are taken for new, and the ledger says which it is. */

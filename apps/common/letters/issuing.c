@@ -207,7 +207,7 @@ err issuing_finish(struct issuing *run)
         }
         e = archive_seal(&run->archive, deferred ? &unsent : NULL);
     }
-    /* Callers of the released jobs expect only documents. */
+    /* Only a registered list has seals, so a job returns no file of requests for another. */
     if (!failed(e) && deferred && (run->archive.request.registered || !run->folder.in_job)) {
         e = unsigned_write(&unsent, session_of(run));
     }

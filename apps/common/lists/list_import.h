@@ -118,7 +118,7 @@ err list_import_refuse_corrected(struct list_import *m) ERR_MUST_USE;
  * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */
 err list_import_check_names(struct list_import *m) ERR_MUST_USE;
 
-/* The same for an object of parties and their lines. Also DENIED or UNSUPPORTED without a word. */
+/* The same for an object of parties and their lines. Also DENIED without a word. */
 err list_import_check_parties(struct list_import *m, json_t *parties) ERR_MUST_USE;
 
 /* A new object with each party of a row to be sent, and its first line. */

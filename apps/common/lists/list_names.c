@@ -25,20 +25,11 @@ static bool is_confirmed(const struct option_values *confirmed, const char *name
     return false;
 }
 
-/* UNSUPPORTED: no node that answers has the call. */
 static err ask(struct list_import *m, struct batch *b, struct bytes *ret)
 {
-    struct session *s = m->session;
     const struct check_names_request q = {bytes_text(m->law->name), m->event, b->names, b->count};
-    for (size_t i = 0; i < s->profile.node_count; i++) {
-        check_names_request_encode(&q, &s->request);
-        const err e = session_ask(s, METHOD_CHECK_NAMES, ret);
-        if (!s->refusal.unimplemented) {
-            return e;
-        }
-        client_rotate(s->client);
-    }
-    return err_fail(&s->why, ERR_UNSUPPORTED, "the nodes run an older release");
+    check_names_request_encode(&q, &m->session->request);
+    return session_ask(m->session, METHOD_CHECK_NAMES, ret);
 }
 
 /* Registering a member before admitting her is an ordinary order of work. */
@@ -135,13 +126,7 @@ err list_import_check_names(struct list_import *m)
 {
     json_auto_t *parties = list_import_new_parties(m);
     err e = list_import_check_parties(m, parties);
-    if (err_is(e, ERR_UNSUPPORTED)) {
-        complain(EXIT_DONE,
-                 "warning: %s and cannot check whether these names are in use elsewhere; make "
-                 "sure that they are unique in the ledger",
-                 m->session->why.text);
-        e = err_ok();
-    } else if (err_is(e, ERR_DENIED) && m->facts->anyone) {
+    if (err_is(e, ERR_DENIED) && m->facts->anyone) {
         complain(EXIT_DONE, "warning: this profile cannot check whether these names are in use "
                             "elsewhere; make sure that they are the right people");
         e = err_ok();

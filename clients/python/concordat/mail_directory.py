@@ -170,8 +170,6 @@ class Contract:
                                "name the gateway's directory, and run as the gateway's user")
         self.schema = ledger.call("Contracts/Schema", {"contract": name})
         self.roles = {role.name: role.party for role in self.schema.names.roles}
-        if not self.schema.HasField("names"):
-            raise ProfileError(f"{name}: the node does not report roles", "upgrade the nodes")
         self.lists: list[PeopleList] = []
         self.absent_lists: list[PeopleList] = []  # registered, but stored elsewhere or lost
         for role, line in successions(ledger, self.schema).items():

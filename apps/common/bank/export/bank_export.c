@@ -206,7 +206,7 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
             part == 0 ? batch->name
                       : arena_printf(&x->tables->arena, BANK_PART_FORMAT, batch->name, part);
         json_t *whom = json_array();
-        json_auto_t *amounts = json_array();
+        json_t *amounts = json_array();
         for (; i < batch->count && json_array_size(whom) < x->list_max; i++) {
             bank_export_warn_address(x, &orders[i], batch->collects);
             json_array_append_new(whom, json_string(orders[i].who));
@@ -214,9 +214,7 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
                                   json_string(bank_tables_amount(x->tables, orders[i].cents)));
         }
         json_t *args = bank_export_order_arguments(x, name, batch->collects, whom);
-        if (bank_schema_checks_amounts(law_today(&x->tables->law))) {
-            json_object_set(args, "amounts", amounts);
-        }
+        json_object_set_new(args, "amounts", amounts);
         ret[part] = (struct bank_tables_event){.action = "bank_order", .args = args};
     }
     return part;
@@ -374,7 +372,7 @@ static err read_state(struct bank_export *x)
     x->keeps_plans = x->options->writes && x->archive.as_issuer && archive_lock(&x->archive);
     const int32_t first = x->options->due < x->options->today ? x->options->due : x->options->today;
     if (b->schema.who_is_party) { /* orders for bills cannot be looked up by their holder */
-        TRY(bank_window_set(b, first - BANK_WINDOW_DAYS));
+        bank_window_set(b, first - BANK_WINDOW_DAYS);
     }
     TRY(bank_history_read(b, &x->archive, &x->history));
     TRY(bank_history_previous_own(&x->history, &x->report->previous_account));
@@ -513,7 +511,6 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     json_decref(x.returned);
     json_decref(x.paid_unbooked);
     json_decref(x.revived);
-    json_decref(x.former_parties);
     bank_related_free(x.related);
     bank_recoveries_free(x.recoveries);
     bank_plans_done(&x.plans);

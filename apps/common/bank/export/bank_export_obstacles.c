@@ -126,9 +126,6 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
     if (ret->cause == NULL) {
         *ret = bank_obstacle_to_order(x->tables, batch, o);
     }
-    if (ret->cause == NULL) {
-        TRY(bank_export_check_booking(x, batch->collects, o, ret));
-    }
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
         return err_ok();
     }

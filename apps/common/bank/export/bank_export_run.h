@@ -32,13 +32,12 @@ struct bank_export {
     size_t owed_count;
     size_t later_count; /* the debits that `as_announced` has left out of it */
     int64_t later_cents;
-    json_t *fresh;          /* names of the batches of this run */
-    json_t *lost;           /* names of archived batches that the ledger lost in a recovery */
-    json_t *set_offs;       /* cents by party, as the trials have found them */
-    json_t *returned;       /* days by tax bill; see bank_read_recent_returns */
-    json_t *paid_unbooked;  /* by holder: the id of her withdrawn transfer in a kept entry */
-    json_t *revived;        /* by `who`: the id of a withdrawn order that the bank may execute */
-    json_t *former_parties; /* the keys have handed over a role; NULL until needed */
+    json_t *fresh;         /* names of the batches of this run */
+    json_t *lost;          /* names of archived batches that the ledger lost in a recovery */
+    json_t *set_offs;      /* cents by party, as the trials have found them */
+    json_t *returned;      /* days by tax bill; see bank_read_recent_returns */
+    json_t *paid_unbooked; /* by holder: the id of her withdrawn transfer in a kept entry */
+    json_t *revived;       /* by `who`: the id of a withdrawn order that the bank may execute */
 };
 
 static inline const char *bank_way(bool collects)
@@ -73,11 +72,6 @@ err bank_export_try(struct bank_tables *b, struct state_cache *mirror,
 
 /* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
 err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;
-
-/* Sets *ret if the order is for a party that has handed over a role, and the contract, which may
- * know only its current parties, would refuse to book it. */
-err bank_export_check_booking(struct bank_export *x, bool collects, const struct match_order *order,
-                              struct bank_obstacle *ret) ERR_MUST_USE;
 
 /* ---- bank_set_off.c ---- */
 

@@ -250,7 +250,7 @@ static err read_small(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
     if (b->schema.who_is_party) {
-        TRY(bank_window_set(b, x->options->today - BANK_WINDOW_DAYS));
+        bank_window_set(b, x->options->today - BANK_WINDOW_DAYS);
     }
     TRY(bank_tables_read_known(b, &b->holders, false));
     return bank_invoices_read_with_charges(b, &x->invoices);

@@ -324,7 +324,7 @@ static err find_debts(struct bank_export *x, struct arena *a, json_t *debts)
         return err_fail(&recovery->session.why, ERR_DENIED, "its bank_order takes no parties");
     }
     TRY(paused_check(&recovery->session, recovery->law.name));
-    TRY(bank_window_set(recovery, x->options->today)); /* so that its accounts name the parties */
+    bank_window_set(recovery, x->options->today); /* so that its accounts name the parties */
     TRY(bank_tables_read_known(recovery, &recovery->holders, false));
     struct state_cache *mirror = state_cache_new(&recovery->session, recovery->law.programs[0]);
     err e = err_ok();

@@ -118,7 +118,7 @@ static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejectio
     const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
     int32_t today = 0;
     (void)rules_day_in_zone(now, "Europe/Berlin", &today); /* TARGET's clock */
-    TRY(bank_window_set(b, today - BANK_WINDOW_DAYS));
+    bank_window_set(b, today - BANK_WINDOW_DAYS);
     const err e = bank_tables_read_bookings(b);
     TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
     if (bank_tables_may_sign(b, "bank_paid")) {

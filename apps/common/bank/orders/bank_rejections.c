@@ -284,12 +284,10 @@ void bank_rejections_warn_open(struct bank_tables *b)
 struct bank_tables_event bank_rejections_withdrawal(struct bank_tables *b,
                                                     const struct match_order *o, const char *who)
 {
-    const bool takes_code = bank_schema_records_rejections(law_today(&b->law));
     return (struct bank_tables_event){.contract = b,
                                       .action = "bank_withdraw",
                                       .args = json_pack("{s:s,s:s,s:s*}", "batch", o->part, "who",
-                                                        who, "return_code",
-                                                        takes_code ? o->rejection : NULL)};
+                                                        who, "return_code", o->rejection)};
 }
 
 const char *bank_rejections_command(struct bank_tables *b, const struct match_order *o,

@@ -1,13 +1,13 @@
 /* Which orders the bank has rejected, whatever their state on the ledger.
  *
  * A contract may record the code of a withdrawn order in bank_rejection. That leaves out orders
- * that are booked already, orders that another party must withdraw, and older contracts. So every
- * rejection is also kept in the directory, in bank-rejections.json:
+ * that are booked already, orders that another party must withdraw, and those of release 0.4. So
+ * every rejection is also kept in the directory, in bank-rejections.json:
  *
  *   {"version": 1, "orders": {"DD260817-1-3FA9C1-2": "AC04"}}
  *
  * The file also has each order's struct match_reports: what holds for a whole batch in "files", and
- * the rest in "lines". Earlier releases ignore and preserve both. */
+ * the rest in "lines". */
 #ifndef APPS_COMMON_BANK_ORDERS_BANK_REJECTIONS_H
 #define APPS_COMMON_BANK_ORDERS_BANK_REJECTIONS_H
 

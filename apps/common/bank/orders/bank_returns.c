@@ -76,8 +76,7 @@ static bool orderer_books(const struct rules_program *p)
  * the return without it. */
 static bool is_on_ledger(const struct bank_tables *b, const struct match_order *o)
 {
-    if (o->state != MATCH_BOOKED || !bank_schema_records_returns(law_today(&b->law)) ||
-        !orderer_books(law_today(&b->law))) {
+    if (o->state != MATCH_BOOKED || !orderer_books(law_today(&b->law))) {
         return false;
     }
     for (size_t i = 0; i < b->booking_count; i++) {

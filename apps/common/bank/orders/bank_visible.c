@@ -69,9 +69,6 @@ static err take_order(struct bank_tables *b, void *ctx, const json_t *key, const
     struct match_order o;
     struct bank_tables_batch *batch = NULL;
     TRY(bank_tables_item(b, key, row, &o));
-    if (b->settings.only != NULL && strcmp(o.holder, b->settings.only) != 0) {
-        return err_ok(); /* an older node does not filter */
-    }
     char *name = arena_text(&b->arena, bytes_text(o.batch));
     o.no = bank_tables_cut_part(name) * BANK_PART_ORDERS_MAX;
     o.part = o.batch;

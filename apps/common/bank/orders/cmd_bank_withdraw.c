@@ -214,7 +214,9 @@ static int run(const struct given *g)
     struct bank_tables b;
     struct withdrawal w = {.tables = &b,
                            .records = !given_has(g, "dry-run") && unsigned_path(g) == NULL};
-    const int code = bank_options_open(g, bank_options_settings(g), &b);
+    struct bank_settings settings = bank_options_settings(g);
+    settings.records = true;
+    const int code = bank_options_open(g, settings, &b);
     if (code != EXIT_DONE) {
         return code;
     }

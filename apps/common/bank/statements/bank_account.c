@@ -231,7 +231,7 @@ static err set_windows(struct bank_account *a, struct bank_mentions *mentions)
     const int32_t start = bank_mentions_window_start(mentions);
     for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
-        TRY(forward(a, i, bank_window_set(b, start)));
+        bank_window_set(b, start);
         if (!a->orders_only) {
             TRY(forward(a, i, bank_window_read_earlier(b, mentions->refs, mentions->ref_count)));
         }
@@ -278,20 +278,6 @@ static size_t own_money_contract(const struct bank_account *a)
     return i;
 }
 
-/* NULL unless an upgrade lets the contract book the office's own money. */
-static const char *upgrade_hint(struct bank_tables *b)
-{
-    const char *template = law_template_with_event(&b->law, bytes_text("bank_own"), &b->arena);
-    if (template == NULL) {
-        return NULL;
-    }
-    return arena_printf(
-        &b->arena,
-        "to book funding, transfers to the treasury and fees, upgrade the contract: "
-        "`concordat proposal new upgrades %s --contract %s --effective DATE`",
-        template, b->law.name);
-}
-
 static void set_hints(struct bank_account *a, struct match *m)
 {
     struct bank_tables *b = a->tables;
@@ -302,8 +288,6 @@ static void set_hints(struct bank_account *a, struct match *m)
                 arena_printf(&b->arena, "%s; for a funder's advance, @funding:FUNDER", m->own_hint);
         }
         m->fee_hint = "--fees @fees books them as the office's cost";
-    } else {
-        m->own_hint = m->fee_hint = upgrade_hint(b);
     }
 }
 
@@ -418,11 +402,9 @@ static err resolve(struct bank_account *a, const char **who, bool takes_first)
         }
     }
     if (found == NULL && is_purpose(name)) {
-        struct bank_tables *b = &a->tables[named < a->count ? named : 0];
-        const char *hint = upgrade_hint(b);
         return err_fail(why, ERR_INVALID,
-                        "%s cannot book %s: its version in force lacks the event bank_own; %s",
-                        b->law.name, name, hint == NULL ? "name a party instead" : hint);
+                        "%s cannot book %s, because it has no event bank_own; name a party instead",
+                        a->tables[named < a->count ? named : 0].law.name, name);
     }
     if (found == NULL) {
         return err_fail(why, ERR_INVALID,
@@ -446,8 +428,7 @@ static err resolve_advance(struct bank_account *a, const char **who, size_t name
     }
     if (c->funder_count == 0) {
         return err_fail(&a->tables->session.why, ERR_INVALID,
-                        "%s cannot book %s: its version in force lacks the event assign_advance; "
-                        "give @funding alone, or upgrade the care scheme",
+                        "%s cannot book %s, because it has no funders; give @funding alone",
                         c->name, name);
     }
     return err_fail(&a->tables->session.why, ERR_INVALID,
@@ -515,8 +496,7 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
     if (step->of != NULL) {
         e.action = "bank_returned";
         e.args = json_pack("{s:s,s:s,s:s,s:s*}", "ref", ref, "of", match_ledger_ref(m, step->of),
-                           "booked", day, "return_code",
-                           bank_schema_records_returns(program) ? k->return_code : NULL);
+                           "booked", day, "return_code", k->return_code);
         if (bank_schema_records_misbookings(program) && is_misbooking(step)) {
             json_object_set_new(e.args, "misbooked", json_true());
         }

@@ -433,6 +433,7 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
 static int open_contracts(const struct given *g, struct bank_account *a, char iban[SEPA_ID_SIZE])
 {
     struct bank_settings settings = bank_options_settings(g);
+    settings.records = true;
     if (settings.own != NULL && isupper((unsigned char)settings.own[0])) { /* no party's name is */
         const char *fault = iban_parse(settings.own, iban);
         if (fault != NULL) {

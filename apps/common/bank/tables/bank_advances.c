@@ -32,7 +32,7 @@ err bank_advances_read_funders(struct bank_tables *b, struct match_contract *c)
                                   .advance = advance_of(b, json_string_value(successor))};
     }
     c->funders = list;
-    /* With only office and city, their money waits for a decision, as in earlier releases. */
+    /* With only office and city, their money waits for a decision. */
     c->matches_advances = funders.any_admitted;
     funders_done(&funders);
     return e;

@@ -283,9 +283,7 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
 {
     struct match_booking one;
     TRY(bank_tables_booking(b, key, row, &one));
-    if (!b->window.is_set || one.day >= b->window.start) { /* an older node does not filter */
-        bank_tables_append_booking(b, one);
-    }
+    bank_tables_append_booking(b, one);
     return err_ok();
 }
 

@@ -45,11 +45,6 @@ bool bank_schema_books_own(const struct rules_program *p)
     return argument_type(p, "bank_own", "purpose") != NULL;
 }
 
-bool bank_schema_records_returns(const struct rules_program *p)
-{
-    return argument_type(p, "bank_returned", "return_code") != NULL;
-}
-
 bool bank_schema_records_misbookings(const struct rules_program *p)
 {
     return argument_type(p, "bank_returned", "misbooked") != NULL;
@@ -63,11 +58,6 @@ bool bank_schema_records_rejections(const struct rules_program *p)
 bool bank_schema_books_former_orders(const struct rules_program *p)
 {
     return argument_type(p, "bank_paid", "former_batch") != NULL;
-}
-
-bool bank_schema_checks_amounts(const struct rules_program *p)
-{
-    return argument_type(p, "bank_order", "amounts") != NULL;
 }
 
 bool bank_schema_has_recoveries(const struct rules_program *p)

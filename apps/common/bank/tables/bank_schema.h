@@ -23,9 +23,9 @@ struct bank_schema {
 
 struct bank_schema bank_schema_of(const struct rules_program *p);
 
-/* Whether this version has bank_own, and whether bank_returned and bank_withdraw take a code. */
 bool bank_schema_books_own(const struct rules_program *p);
-bool bank_schema_records_returns(const struct rules_program *p);
+
+/* Whether bank_withdraw takes a code. Dues are also read from versions in which it does not. */
 bool bank_schema_records_rejections(const struct rules_program *p);
 
 /* Whether a withdrawn or repeated transfer can be booked beyond the payee's credit. */
@@ -33,9 +33,6 @@ bool bank_schema_books_former_orders(const struct rules_program *p);
 
 /* Whether bank_returned tells a correction from a return. */
 bool bank_schema_records_misbookings(const struct rules_program *p);
-
-/* Whether bank_order takes the amounts that its signer saw. */
-bool bank_schema_checks_amounts(const struct rules_program *p);
 
 bool bank_schema_has_recoveries(const struct rules_program *p);
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/common/up_to_date.h"
 #include "apps/formats/table/decimal.h"
 #include "base/limits.h"
 #include "base/mem.h"
@@ -307,6 +308,15 @@ static err fit(struct bank_tables *b)
     return err_ok();
 }
 
+/* What the current module `bank` has, and earlier ones lack. */
+static err require_current(struct bank_tables *b)
+{
+    static const char *const ARGUMENTS[] = {"bank_order.amounts", "bank_withdraw.return_code",
+                                            "bank_returned.return_code", NULL};
+    const struct contract_needs needs = {.arguments = ARGUMENTS, .if_table = "bank_entry"};
+    return up_to_date_require(&b->law, &needs);
+}
+
 static bool acts_for(const struct profile *profile, const char *party)
 {
     return profile_key_path(profile, party) != NULL ||
@@ -439,6 +449,9 @@ err bank_tables_load(struct bank_tables *b)
     arena_init(&b->arena, BOOKS_ARENA);
     TRY(law_load(&b->session, b->settings.contract, &b->law));
     TRY(fit(b));
+    if (b->settings.records) {
+        TRY(require_current(b));
+    }
     TRY(folder_open(b->settings.directory, &b->session, b->law.name, &b->folder));
     return b->settings.needs_people ? bank_tables_load_people(b) : err_ok();
 }

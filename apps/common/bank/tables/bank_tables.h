@@ -14,8 +14,7 @@
 #include "clients/core/request.h"
 
 /* One bank_order takes a bounded list, so the contract records a large batch in parts: NAME,
- * NAME~0001 and so on. No SEPA identifier contains '~', so older releases refuse to write such a
- * part as a file of its own, which the bank would execute a second time. */
+ * NAME~0001 and so on. No SEPA identifier contains '~', so no batch has the name of a part. */
 #define BANK_PART_FORMAT "%s~%04zu"
 enum {
     BANK_AHEAD_DAYS_MAX = 366,     /* from an order to its due day */
@@ -48,6 +47,7 @@ struct bank_settings {
     const char *only;      /* the one party whose orders and invoices are needed */
     bool local;            /* a follower may answer */
     bool needs_people;
+    bool records;         /* or previews that, so ledger and contract must be up to date */
     bool shares_account;  /* with another contract, so its list and `own` may be missing */
     bool for_orders;      /* only the list of the party that signs orders will do */
     bool keeps_version;   /* of the list, in the directory */
@@ -121,7 +121,7 @@ struct rows_request bank_tables_rows_of(const char *contract, const char *table)
 err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_tables_on_row *take,
                       void *ctx) ERR_MUST_USE;
 
-/* Adds a condition. `value` may be NULL. An older node ignores it. */
+/* Adds a condition. `value` may be NULL. */
 struct rows_request bank_tables_where(struct bank_tables *b, struct rows_request q,
                                       const char *field, enum row_test test, const char *value);
 

@@ -10,21 +10,13 @@
 
 enum { LOOKUPS_MAX = 32, GROWTH = 256 }; /* lookups: of one RowsBatch */
 
-err bank_window_set(struct bank_tables *b, int32_t start)
+void bank_window_set(struct bank_tables *b, int32_t start)
 {
-    struct session *s = &b->session;
     const struct rules_program *p = b->schema.program;
-    struct status_reply *r = NULL;
-    struct bytes answer;
-    status_request_encode(&(struct status_request){0}, &s->request);
-    TRY(session_ask(s, METHOD_STATUS, &answer));
-    TRY(status_reply_decode(answer, &s->arena, &r, &s->why));
     b->window.start = start;
     b->window.is_set =
-        r->read_revision >= READ_REVISION_WHERE &&
         bank_schema_has_date(&b->schema, "bank_entry", "booked") &&
         (!bank_tables_has(b, "bank_item") || program_has_field(p, "bank_item", "ref"));
-    return err_ok();
 }
 
 struct rows_request bank_window_where(struct bank_tables *b, struct rows_request q,
@@ -63,8 +55,7 @@ static err look_up(struct bank_tables *b, struct rows_request *requests, size_t 
     TRY(rows_fetch_batch(s, requests, count, &s->arena, &r));
     for (size_t i = 0; i < count; i++) {
         const struct rows_reply *one = i < r->reply_count ? &r->replies[i] : NULL;
-        const bool complete =
-            one != NULL && one->revision != 0 && !one->filtered && one->next_page_token.size == 0;
+        const bool complete = one != NULL && !one->filtered && one->next_page_token.size == 0;
         TRY(complete ? take_rows(b, one, take, ctx) : bank_tables_query(b, requests[i], take, ctx));
     }
     return err_ok();
@@ -85,10 +76,6 @@ static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
     struct rows_reply *r = NULL;
     q.sum = bytes_text("amount");
     TRY(rows_fetch_page(s, &q, &s->arena, &r));
-    if (r->revision < READ_REVISION_WHERE) {
-        return err_fail(&s->why, ERR_TIMEOUT,
-                        "a node of an earlier release has taken over; run the command again");
-    }
     if (r->filtered) {
         return err_fail(&s->why, ERR_DENIED,
                         "this profile may read only some rows of %s/bank_entry; use one of the "

@@ -35,8 +35,8 @@ struct bank_tables;
 typedef err bank_tables_on_row(struct bank_tables *b, void *ctx, const json_t *key,
                                const json_t *row);
 
-/* Sets no window if the node is too old to filter rows. */
-err bank_window_set(struct bank_tables *b, int32_t start) ERR_MUST_USE;
+/* Sets no window if the contract's tables lack the fields by which it selects. */
+void bank_window_set(struct bank_tables *b, int32_t start);
 
 /* Without a window, these return the request as it is. `value` may be NULL. */
 struct rows_request bank_window_where(struct bank_tables *b, struct rows_request q,

@@ -1,5 +1,5 @@
 """One bank account for several contracts: each payment counts once, and the office books its own
-money. The contracts start as release 0.3 delivered them and are upgraded on the way."""
+money."""
 import datetime
 import json
 from pathlib import Path
@@ -8,7 +8,7 @@ from typing import Any
 import harness
 import party_keys
 import play_bank
-from bank_desk import Desk, ordered
+from bank_desk import Desk
 from harness import check, equal
 
 CARE, RECOVERY = "care.pgb", "care.recovery"
@@ -22,7 +22,7 @@ STRANGER = play_bank.iban("NL", 77)
 
 def deploy(bench: Any) -> None:
     for name in ("mandates", "documents", "care-office", "care", "care-recovery"):
-        bench.run("contract", "deploy", str(CONTRACTS / "released/0.3" / f"{name}.rules"))
+        bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
     for party in SIGNERS:
         party_keys.register(bench, party, "ville")
     for officer in ("g1", "g2"):
@@ -102,8 +102,6 @@ def orders(care: Desk, recovery: Desk) -> None:
     recovery.day = care.next_day()
     care.send(care.export())
     penalty = recovery.export("--only", "pay")
-    check(-ordered(penalty)["ida"] > care.bank.balance() and "uncovered" not in penalty,
-          "a contract that cannot book its funding does not warn of missing money")
     care.bank.give_back(care.send(penalty)[care.ibans["ida"]], care.day, "AC04")
     report = care.book(care.statement(), *BOTH)
     equal(booked(report), [("paid", f"{CARE}/noa"), ("paid", f"{RECOVERY}/ida"),
@@ -125,15 +123,6 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     surplus = care.bank.pay(day, 100000, STRANGER).ref
     care.bank.charge(day, 791)
     statement = care.statement()
-    upgrade = f"proposal new upgrades care --contract {CARE} --effective"
-    check(upgrade in care.run("import", statement, "--fees", "@fees", code=2).stderr
-          and upgrade in care.run("import", statement, "--dry-run", code=1).stdout,
-          "with a released contract, the messages name the upgrade")
-    for folder in (CONTRACTS / "released/0.4", CONTRACTS / "released/0.5"):
-        for name in ("mandates", "care-office", "care", "care-recovery"):
-            care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
-    for name in ("care-office", "care", "care-recovery"):
-        care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
     check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
           "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)

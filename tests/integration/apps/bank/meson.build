@@ -5,6 +5,7 @@ scripts += {
   'bank_dates': [files('bank_dates.py'), []],
   'bank_issued': [files('bank_issued.py'), []],
   'bank_registered': [files('bank_registered.py'), []],
+  'bank_upgrade': [files('bank_upgrade.py'), []],
   'bank_years': [files('bank_years.py'), []],
   'own_contract': [files('own_contract.py'), []],
 }

@@ -82,12 +82,6 @@ def unregistered_list(office: Office, terms: Terms) -> None:
     check(not office.holds(b"Leaver"), "an erasure rewrites only her successor's file")
     equal(office.paid()["roof"], new, "which does not make that list the later one")
 
-    for number in 3, 4:
-        before = int(office.stored.stat().st_mtime)
-        _, new = office.move_account("home", number)
-        office.run("directory", "edit", SOLAR, "home", f"--set=iban={new}")
-    check(int(office.stored.stat().st_mtime) != before, "rsync notices an edit of the same size")
-
 
 def earlier_contract(office: Office, terms: Terms) -> None:
     """That of release 0.5 ends the wait for a payee's key. The list has no checker."""
