@@ -281,7 +281,7 @@ static err certify(struct certifying *c)
 static err certify_file(struct session *s)
 {
     const struct given *g = s->given;
-    struct certifying c = {.s = s, .contract = g->arguments[0], .file = g->arguments[1]};
+    struct certifying c = {.s = s, .contract = g->contract, .file = g->arguments[0]};
     arena_init(&c.arena, SESSION_ARENA);
     const err e = certify(&c);
     signers_done(&c.signers);
@@ -298,8 +298,8 @@ static int run(const struct given *g)
 const struct command DOCUMENT_CERTIFY = {
     "document certify",
     "CONTRACT FILE",
-    2,
-    2,
+    1,
+    1,
     "Register a file and write its certificate\n\n"
     "Only a salted hash leaves this machine. With file and certificate, anybody can\n"
     "check the document in the web UI, or offline with `concordat-verify document`.\n"

@@ -9,12 +9,14 @@ import subprocess
 import sys
 
 FILES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "files")
+OPTIONS = {"plain-german-october.csv": ["--encoding", "windows-1252"]}
 
 
 def show(concordat, name):
     """Without a profile or a node: nothing else than the file is needed."""
     environment = {k: v for k, v in os.environ.items() if k != "CONCORDAT_PROFILE"}
-    return subprocess.run([concordat, "community", "import", "readings", name, "--print"],
+    command = [concordat, "community", "import", "readings", name, "--print"]
+    return subprocess.run([*command, *OPTIONS.get(name, ())],
                           cwd=FILES, capture_output=True, text=True, check=False,
                           env=dict(environment, HOME="/nonexistent"))
 
