@@ -20,7 +20,7 @@ from care_office.offline import Offline
 
 IMPORT_BUGS = {"corrected-list-paid": [commands.PAID_ONCE]}
 BUGS = clerk.BUGS | IMPORT_BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
-FAMILIES_LEVEL, CASELOAD_LEVEL = 3, 4  # without nodes
+LEVEL = 5  # of the ledgers without nodes
 
 
 def live(place, told, args):
@@ -46,12 +46,12 @@ def live(place, told, args):
 
 
 @contextlib.contextmanager
-def offline(rendered, level, args):
+def offline(rendered, args):
     program = [os.path.join(town.BUILD, "tests/vectors/contracts_ledger"), f"{START}T00:00:00Z"]
     with (tempfile.TemporaryDirectory() as folder,
           subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                            text=True) as process):
-        yield Offline(process, rendered, Path(folder), level, args.verbose)
+        yield Offline(process, rendered, Path(folder), LEVEL, args.verbose)
 
 
 def play(told, args):
@@ -62,7 +62,7 @@ def play(told, args):
             nodes.deploy(args.rendered)
             summary, counts = live(nodes, told, args)
             return f"{summary}, {place.cost()}", counts
-    with offline(args.rendered, FAMILIES_LEVEL, args) as place:
+    with offline(args.rendered, args) as place:
         return live(place, told, args)
 
 
@@ -75,13 +75,12 @@ def live_caseload(at_desk, told):
 
 
 def play_imported(told, args):
-    args.level = CASELOAD_LEVEL  # the contracts go on without nodes, and without other contracts
     with tempfile.TemporaryDirectory() as folder:
         with town.founded(START, args) as place:
             at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
             records = at_desk.record_start(Path(folder))
             cost = place.cost()
-        with offline(Path(folder), CASELOAD_LEVEL, args) as place:
+        with offline(Path(folder), args) as place:
             summary, counts = live_caseload(commands.Replay(place, told.setting, records), told)
             return f"{summary}; the start took {cost}", counts
 
@@ -96,7 +95,7 @@ def play_caseload(told, args):
             at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
             summary, counts = live_caseload(at_desk, told)
             return f"{summary}, {place.cost()}", counts
-    with offline(args.rendered / told.setting.arrangement, CASELOAD_LEVEL, args) as place:
+    with offline(args.rendered / told.setting.arrangement, args) as place:
         return live_caseload(desk.Desk(place, told.setting), told)
 
 

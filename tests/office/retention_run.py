@@ -607,7 +607,7 @@ def check_listed_people(scene):
 
 
 def main():
-    args = town.option_parser(__doc__, level=5).parse_args()
+    args = town.option_parser(__doc__, level=None).parse_args()
     with town.founded(date(2027, 2, 3), args) as place:
         scene = Scene(place)
         check_hold_without_retention(scene)

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
-"""Upgrades a care scheme of release 0.5.0 that has holds in the register and in its contracts, a
-later funder without a role in the register, and agreements that outlived their clients' cases.
-No hold may be lost, and those agreements must go."""
+"""Upgrades a care scheme of release 0.6.0 that has holds in the register and in its contracts, also
+of a later funder. No hold may be lost."""
 from datetime import date
 from pathlib import Path
 
@@ -9,7 +8,7 @@ import releases
 import town
 from retention import evidence, yearly_run
 from retention.cases import Office
-from retention.cast import (ALL_FUNDERS, AUDITOR, CARE, CITY, COURT, DIRECTORY, DOCUMENTS,
+from retention.cast import (ALL_FUNDERS, AUDITOR, CARE, CITY, COURT, DOCUMENTS,
                             FIRST_YEAR, HOLDS, INSTITUTIONS, MANAGER, OFFICE, TREASURY, VILLAGE,
                             Person, caseload_of, newcomers)
 from retention.institutions import SCHEME_DAY
@@ -17,7 +16,7 @@ from retention.institutions import SCHEME_DAY
 harness = town.harness
 check, equal = harness.check, harness.equal
 
-RELEASE_0_5 = "d9efa244"
+RELEASE_0_6 = "3bda9511"
 FIRST_CASELOAD = caseload_of(FIRST_YEAR - 1)
 RESIDENT, CLIENT, *_ = newcomers(FIRST_YEAR)
 DEAD, LEAVER, _ = caseload_of(FIRST_YEAR)
@@ -31,7 +30,7 @@ def live_with_release(office: Office) -> None:
     office.begin_scheme()
     office.go(date(FIRST_YEAR, 1, 4))
     office.apply_scheme(ALL_FUNDERS)
-    office.give_roles(custodian_3=MANAGER, custodian_4=COURT, custodian_5=AUDITOR,
+    office.give_roles(custodian_4=MANAGER, custodian_5=COURT, custodian_6=AUDITOR,
                       archivist_2=MANAGER, archivist_3=TREASURY)
     office.add_tax()
     office.found_community()
@@ -42,7 +41,7 @@ def live_with_release(office: Office) -> None:
     for year in range(FIRST_YEAR + 1, UPGRADE_YEAR + 1):
         office.go(date(year, 1, 5))
     for name in INSTITUTIONS * 2:
-        office.role(name).run("retention", "run", "--yes", "--ignore-reader", DIRECTORY)
+        office.role(name).run("retention", "run", "--yes")
     for custodian, contract, person in HELD[1:]:
         office.tell(custodian, contract, "place_hold", who=person.name)
 
@@ -56,25 +55,14 @@ def check_listed(office: Office, when: str) -> None:
         equal({who for _, who in found}, {who for _, who in own}, "and no other funder's")
 
 
-def check_before_the_vote(office: Office) -> None:
-    """The new programs, with the contracts of the release."""
-    check_listed(office, "on the released contracts")
-    [report] = office.role(VILLAGE).lines("retention", "run", "--yes")
-    check(any("care apply" in wait["text"] for wait in report["waits"]),
-          "a funder that is no custodian is told how to become one")
-    [report] = office.role(OFFICE).lines("retention", "run", "--yes")
-    check(any("without a last day" in note["text"] for note in report["notes"]),
-          "a run says that it needs the upgrade to end agreements")
-
-
 def tables_of(people: list[Person], inventory: dict) -> list[str]:
     return evidence.tables({item for person in people
                             for item in evidence.mentioning(person.name, inventory)})
 
 
 def main() -> None:
-    args = town.option_parser(__doc__, level=5).parse_args()
-    build = releases.released(RELEASE_0_5)
+    args = town.option_parser(__doc__, level=None).parse_args()
+    build = releases.released(RELEASE_0_6)
     order = [VILLAGE, *INSTITUTIONS]
     with town.founded(date(FIRST_YEAR - 1, 2, 1), args, build) as place:
         office = Office(place, Path(build).parent / "source" / "contracts")
@@ -82,10 +70,7 @@ def main() -> None:
         place.install(town.BUILD)
         reader = evidence.Reader(office)
         before = reader.inventory(PEOPLE)
-        left = tables_of(FIRST_CASELOAD, before)
-        check(f"{DOCUMENTS}/agreement" in left and f"{CARE}/budget" not in left,
-              f"the release has deleted the first budgets, and kept their agreements: {left}")
-        check_before_the_vote(office)
+        check_listed(office, "on the released contracts")
 
         office.apply_scheme(ALL_FUNDERS, upgrade_from=SCHEME_DAY)
         yearly_run.run(office, order)

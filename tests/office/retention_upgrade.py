@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""Upgrades a ledger of release 0.4.0 whose floors have passed people with a hold in only one
+"""Upgrades contracts of release 0.4 whose floors have passed people with a hold in only one
 contract. No yearly run may then delete anything of theirs, in any contract."""
 import random
 from datetime import date
-from pathlib import Path
 
 import releases
 import town
@@ -17,7 +16,7 @@ from retention.institutions import FIRST_DAY, TEMPLATES
 harness = town.harness
 check, equal = harness.check, harness.equal
 
-RELEASE_0_4 = "a8992262"
+RELEASE_0_6 = "3bda9511"  # the last programs that work with those contracts
 RESIDENT, _, _, MEMBER, OWNER = newcomers(FIRST_YEAR)
 _, LATER_CLIENT, LATER_CAREGIVER, _, _ = newcomers(FIRST_YEAR + 1)
 # The court places the only hold on a resident whom every contract names, and runs last.
@@ -42,11 +41,10 @@ def live_with_release(office):
 
 
 def upgrade(office):
-    """Programs, feature level, register, and then each contract from its first day."""
+    """Programs, register, and then each contract from its first day."""
     place = office.town
     place.install(town.BUILD)
-    place.bench.raise_level()
-    place.bench.level, office.templates = 5, TEMPLATES
+    office.templates = TEMPLATES
     office.open_register()
     templates = {name: template for name, (template, _, _) in CONTRACTS.items()}
     for contract, template in (templates | {ENERGY: "community"}).items():
@@ -63,12 +61,12 @@ def check_held(before, after, when):
 
 
 def main():
-    options = town.option_parser(__doc__, level=4)
+    options = town.option_parser(__doc__, level=None)
     options.add_argument("--seed", type=int, default=1, help="of the order of runs")
     args = options.parse_args()
-    build = releases.released(RELEASE_0_4)
+    build = releases.released(RELEASE_0_6)
     with town.founded(date(FIRST_YEAR, 1, 4), args, build) as place:
-        office = Office(place, Path(build).parent / "source" / "contracts")
+        office = Office(place, TEMPLATES / "released/0.4")
         office.deploy_without_scheme_file()
         live_with_release(office)
         upgrade(office)

@@ -5,8 +5,7 @@ caseload; a funder, the tax and the community join it. Each year, a client dies 
 Legal holds are placed and lifted at random.
 
 Both ledgers must give the same amounts, a held person must lose nothing, the others must go, and
-only the twin may grow. With --rows-only, the twin has feature level 4, and ends by deleting as
-release 0.4 did."""
+only the twin may grow."""
 import argparse
 import collections
 import random
@@ -16,7 +15,7 @@ from datetime import date, timedelta
 from pathlib import Path
 
 import town
-from retention import cases, copies, evidence, growth, holds, released_way, search, yearly_run
+from retention import cases, copies, evidence, growth, holds, search, yearly_run
 from retention.cast import (ALL_FUNDERS, CARE, COURT, ENERGY, FIRST_YEAR, HOLDS, INSTITUTIONS,
                             MANAGER, OFFICE, PAYER, TAX, VILLAGE, caseload_of, people_of)
 
@@ -51,13 +50,11 @@ def rotate_authorities(office):
 
 def join_later(office):
     """The commands propose the roles in the register of the funder and of the tax."""
-    has_register = office.town.bench.level >= 5
     office.apply_scheme(ALL_FUNDERS)
     office.add_tax()
-    if has_register:
-        office.town.council.run("proposal", "new", "contract",
-                                office.town.folder / f"{TAX}-holds.rules")
-        office.give_roles(custodian_6=MANAGER, custodian_7=COURT, archivist_3=MANAGER)
+    office.town.council.run("proposal", "new", "contract",
+                            office.town.folder / f"{TAX}-holds.rules")
+    office.give_roles(custodian_6=MANAGER, custodian_7=COURT, archivist_3=MANAGER)
     office.found_community()
 
 
@@ -165,8 +162,6 @@ def check_files(office, reader, plan, args):
 
 def live(args, plan, deletes):
     years, draw = {}, random.Random(args.seed)
-    ends_as_released = not deletes and not args.history
-    args.level = 4 if ends_as_released else 5
     with town.founded(date(FIRST_YEAR - 1, 2, 1), args) as place:
         office = cases.Office(place, counts_records=args.history)
         office.begin_scheme()
@@ -202,8 +197,6 @@ def live(args, plan, deletes):
             equal(office.amounts(), years[year].amounts,
                   "the first year's files book nothing again")
             check_files(office, reader, plan, args)
-        if ends_as_released:
-            released_way.run(office, reader, years[year].inventory)
         print("deleting:" if deletes else "twin:", place.cost(), flush=True)
     return years
 
@@ -251,7 +244,7 @@ def main():
     options.add_argument("--quarter-hours", type=int, default=960, help="read in a year")
     options.add_argument("--verbose", action="store_true", help="print each command")
     options.add_argument("--keep", action="store_true", help="leave the ledgers and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False))
+    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=None))
     if args.years < (12 if args.history else 5):
         options.error("too few years for every kind of hold")
     plan = holds.invent(args.seed, horizon_of(args))

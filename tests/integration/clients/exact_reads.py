@@ -1,4 +1,4 @@
-"""A read policy's `only` removes inferred rights from feature level 4, on every way of reading."""
+"""A read policy's `only` removes inferred rights, on every way of reading."""
 import json
 
 import harness
@@ -27,10 +27,11 @@ allow "The pool is public" on account pool to everybody
 allow "Funders read their own budgets" on table award, account left
   to award[this.id].by_north ? north : south
 """
-EXACT = """without "The pool is public"
+EXACT = """access 2 for version 1
+allow "Funders read their own budgets" on table award, account left
+  to award[this.id].by_north ? north : south
 only "Funders do not read each other's budgets" on table award, account left, pool
 """
-SETTINGS = "name: fund\nexact_reads: true\n"
 
 
 class Fund:
@@ -66,41 +67,20 @@ class Fund:
         return found
 
 
-def render(bench, template, code=0):
-    return bench.run("contract", "new", template, "--out", f"{bench.folder}/out.rules", "--force",
-                     "--settings", write(bench, "fund.yaml", SETTINGS), code=code)
-
-
-def below_level_4(bench, template):
-    check("exact_reads: a read policy with `access 2` needs feature level 4"
-          in render(bench, template, code=2).stderr, "the setting is refused at level 3")
-    strict = write(bench, "strict.access", "access 2 for version 1\n" + EXACT.splitlines()[1])
-    check("needs feature level 4" in bench.run("contract", "set-policy", "fund", strict,
-                                               code=1).stderr,
-          "and so is such a policy")
-    return strict
-
-
 def main(bench, _options):
     bench.up()
     fund = Fund(bench)
     template = write(bench, "fund.rules", RULES)
     write(bench, "fund.access", POLICY)
-    write(bench, "fund.exact", EXACT)
     bench.run("contract", "deploy", template)
     fund.submit("north", "announce", "--arg=id=1")
     own = fund.submit("north", "grant", "--arg=id=1", "--arg=client=bob")
     other = fund.submit("south", "grant", "--arg=id=2", "--arg=client=ann")
     everything = {"rows", "balance", "statement", "pool", "watch", "explain"}
-    with open(below_level_4(bench, template), encoding="utf-8") as strict:
-        fund.set_policy(strict.read())
-    equal(fund.leaks("north", other), everything, "level 3 ignores `only`, as release 0.3 does")
+    equal(fund.leaks("north", other), everything, "without `only`, a role's rights are inferred")
 
-    bench.raise_level()
-    equal(fund.leaks("north", other), set(), "level 4 enforces the stored policy")
-    render(bench, template)
-    bench.run("proposal", "new", "policy", "fund", f"{bench.folder}/out.access")
-    shown = bench.run("proposal", "show", "2", "--lang", "en").stdout
+    bench.run("proposal", "new", "policy", "fund", write(bench, "exact.access", EXACT))
+    shown = bench.run("proposal", "show", "1", "--lang", "en").stdout
     check("north no longer reads all of these" in shown and "events: grant" in shown
           and "data: table award, account pool, account left" in shown, "voters see the loss")
     equal([one["sees"] for one in bench.json("contract", "show", "fund")["rights"]],
@@ -113,7 +93,7 @@ def main(bench, _options):
           "a funder's own decision is explained")
 
     fund.set_policy("access 2 for version 1 only")
-    check("lose all inferred rights" in bench.run("proposal", "show", "3", "--lang", "en").stdout,
+    check("lose all inferred rights" in bench.run("proposal", "show", "2", "--lang", "en").stdout,
           "voters are warned of a policy that does not compile")
     equal(fund.leaks("north", other), set(), "which opens nothing")
     fund.run("north", "row", "list", "fund", "notice", code=1)
@@ -122,4 +102,4 @@ def main(bench, _options):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=3)
+    harness.main(main)

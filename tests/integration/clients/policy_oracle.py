@@ -26,7 +26,7 @@ from wall_clock import Clock
 
 COUNCIL, NO = "ledger.ville ledger.energie ledger.social", "OTHERS_DATA"
 INDEXED, SCANNING = NODES = ("ville", "energie")
-IMPORTED = ["mandates", "documents", "care-office", "solar-keys", "solar-shares"]
+IMPORTED = ["mandates", "documents", "care-office"]
 GRANTS = {("care", "filing"), ("tax", "owed")}
 # Inferred rights cover these rules, unless `exact_reads` removes them.
 REDUNDANT = {"care-recovery 13.3"}
@@ -237,7 +237,8 @@ def found(bench, world):
     d.cosigned = False
     restart(d, SCANNING, 15, lambda: append(bench.lab.path(SCANNING, "node.yaml"),
                                             "index_mib: 0\n"))
-    stems = sorted(path.stem for path in Path(harness.ROOT, "contracts").glob("*.rules"))
+    stems = sorted(path.stem for path in Path(harness.ROOT, "contracts").glob("*.rules")
+                   if not path.stem.startswith("solar"))
     contracts = [Contract(d, world, stem) for stem in dict.fromkeys(IMPORTED + stems)]
     home = {p["name"]: p["institution"] for p in json.loads(d.read("genesis.json"))["parties"]}
     for party, path in d.profile["parties"].items():
@@ -348,8 +349,9 @@ def main(bench, args):
         clock.go(first_day + turn + 0.4 - time.time() / 86400)  # far from midnight
         today = datetime.date(1970, 1, 1) + datetime.timedelta(first_day + turn)
         world.today, strict_from = str(today), args.rounds // 3
-        if turn == strict_from:
-            d.do(COUNCIL, "ledger", "setting_change", dict(name="strict_reads", value="true"))
+        if turn in (0, strict_from):
+            d.do(COUNCIL, "ledger", "setting_change",
+                 dict(name="strict_reads", value=json.dumps(turn == strict_from)))
         for c in contracts:
             if c in chosen or c.stem in IMPORTED:
                 erasable = write(d, c, draw, today)
@@ -379,4 +381,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, seed=1, reads=3000, rounds=6, counts=False)
+    harness.main(main, seed=1, reads=3000, rounds=6, counts=False)

@@ -400,36 +400,6 @@ def market(_w, t, h):
     yield "table bid offer withdrawal, account blocked pot position, emit netted", to(h.operator)
 
 
-def solar_bill(_w, t, h):
-    yield "table excise_rate", EVERYBODY
-    yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
-    yield ("table premium_month", anyone(lambda x, who: (x.period, who) in t["premium_share"]),
-           to(h.state))
-    yield "account vat_due excise_due", to(h.tax_office)
-
-
-def solar_keys(w, t, _h):
-    yield "table key sheet", anyone(lambda _, who: any(
-        (side, who) in t["point"] or w.latest_row("solar-keys", "former", side, who)
-        for side in ("made", "used")))
-
-
-def solar_shares(_w, _t, _h):
-    yield "table substitutes_count", EVERYBODY
-    yield "emit month_of", to(lambda x: x.meter)
-
-
-def solar(w, t, h):
-    def takes_part(_, who):
-        presence = w.latest_row("solar", "presence", who)
-        admitted = (who,) in t["producer"] or (who,) in t["member"]
-        return admitted and (presence is None or presence.inside)
-
-    yield "table producer tariff closed", anyone(takes_part)
-    yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
-    yield "table vat_paid, account vat_due", to(h.tax_office)
-
-
 def tax(_w, t, h):
     notices = "reminder to_enforcement charges_reversed enforcement_withdrawn reminder_withdrawn"
     yield "table rate rate_correction", EVERYBODY

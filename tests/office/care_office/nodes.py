@@ -75,12 +75,17 @@ class Nodes(ledger.Ledger):
     def use_bank(self, bank: Bank, senders: dict[tuple[date, int], str]) -> None:
         payer = self.role(PAYER)
         self.clerk = Clerk(bank, payer, payer, [f"{CARE}/bank", f"{RECOVERY}/bank"], senders, [])
-        self.clerk.options = ["--people=people.csv"]
 
     def prepare_payer(self, accounts: dict[str, str]) -> None:
-        (self.role(PAYER).home / "people.csv").write_text("party,name,iban\n" + "".join(
+        people = "party,name,iban\n" + "".join(
             f"{party},Holder {party},{self.clerk.listed(iban)}\n"
-            for party, iban in accounts.items()))
+            for party, iban in accounts.items())
+        payer = self.role(PAYER)
+        path = payer.home / "people.csv"
+        if not path.exists() or path.read_text() != people:
+            path.write_text(people)
+            for contract in CARE, RECOVERY:
+                payer.run("directory", "store", contract, path, "--remove-missing")
         self.town.troubled = self.repeating
 
     def export_orders(self, contract: str, due: date,

@@ -297,8 +297,9 @@ class Office(Institutions):
         role = self.role(MANAGER if contract == ENERGY else PAYER)
         (role.home / "bank.csv").write_text(
             f"date;amount;name;text;balance\n{self.town.today};0.01;Nobody;Test;0.01\n")
-        (role.home / "own.csv").write_text(
-            f"party,name,iban\n{PAYER},Payer,{play_bank.iban('AT', 0)}\n")
-        [report] = role.lines("bank", "import", contract, "bank.csv", "--dry-run",
-                              *["--people=own.csv"] * (contract in (RECOVERY, TAX)), codes=(1,))
+        if contract in (RECOVERY, TAX) and not (role.home / "directory" / contract).exists():
+            (role.home / "own.csv").write_text(
+                f"party,name,iban\n{PAYER},Payer,{play_bank.iban('AT', 0)}\n")
+            role.run("directory", "store", contract, "own.csv", "--owner", PAYER)
+        [report] = role.lines("bank", "import", contract, "bank.csv", "--dry-run", codes=(1,))
         return report["ledger"]["balance"]

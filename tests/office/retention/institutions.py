@@ -26,6 +26,7 @@ def write_settings(path, settings):
 class Institutions:
     def __init__(self, town, templates=TEMPLATES, counts_records=False):
         self.town, self.templates, self.counts_records = town, templates, counts_records
+        self.has_register = True
         self.roles = {}  # by party, and by institution
         for institution, parties in MEMBERS.items():
             self.roles |= dict.fromkeys([institution, *parties], self.enrol(institution, parties))
@@ -87,11 +88,12 @@ class Institutions:
             "uses": settings.get("uses", {}) | self.optional_uses(name)})
 
     def deploy_without_scheme_file(self):
-        """As release 0.4 did."""
+        """As release 0.4 did, without the register of holds."""
+        self.has_register = False
         for name in CONTRACTS:
             if name != TAX:
                 self.deploy_with_retention(name)
-        self.town.council.run("contract", "deploy", self.templates / "directory.rules")
+        self.town.council.run("contract", "deploy", TEMPLATES / "released/0.6/directory.rules")
         for who, institution in (REVIEWER, OFFICE), (SECOND_REVIEWER, CITY):
             self.tell(institution, REGISTERS, "appoint", who=who, until=LAST_DAY)
         self.add_tax()
@@ -134,6 +136,7 @@ class Institutions:
                               "--effective", self.town.today, "--repair")
 
     def open_register(self):
+        self.has_register = True
         self.deploy(HOLDS, "holds", {"parties": {
             f"{role}_{n}": party
             for role, parties in (("custodian", CUSTODIANS), ("archivist", LIST_OWNERS.values()))
@@ -141,7 +144,7 @@ class Institutions:
 
     def optional_uses(self, contract):
         """Samples and excuses name only an agreement, whose holder the documents have."""
-        if self.town.bench.level < 5:
+        if not self.has_register:
             return {}
         return {"registry.holds": HOLDS} | (
             {"documents.care": DOCUMENTS} if contract == REGISTERS else {})

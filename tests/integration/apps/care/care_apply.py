@@ -71,11 +71,11 @@ def one_request_creates_it(bench, scheme):
     request = os.path.join(scheme.folder, "scheme.request")
     result = scheme.apply("--out", request, profile=ours)
     equal(len(steps(result, "done")), 6, "the funder, its officers and the payer are registered")
-    equal(len(steps(result, "written")), 6, "one file has the directory and five contracts")
+    equal(len(steps(result, "written")), 7, "one file has both registers and five contracts")
     key = os.path.join(scheme.folder, "keys", scheme.payer, scheme.payer + ".key")
     equal(stat.S_IMODE(os.stat(key).st_mode), 0o600, "a new key is private")
     review = bench.run("request", "sign", request, "--as", f"ledger.{second}", profile=theirs)
-    equal(review.stderr.count("verified: template"), 6, "a signer sees each provenance once")
+    equal(review.stderr.count("verified: template"), 7, "a signer sees each provenance once")
     signed = read(request)
     equal(steps(scheme.apply("--out", request, profile=ours), "done"), [],
           "nobody is registered twice")
@@ -243,12 +243,11 @@ def an_earlier_scheme_is_upgraded(bench):
 
 
 def one_round_creates_it(bench):
-    bench.raise_level()
     scheme = care_scheme.Scheme(bench, name="voted", funders=["north", "south"])
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
     result = scheme.apply(profile=ours)
     equal(len(steps(result, "proposed")), 6,
-          "at level 5, the register of holds and all five contracts are proposed at once")
+          "the new roles in the register of holds and all five contracts are proposed at once")
     numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
     check(any(f"proposal vote {' '.join(numbers)} yes" in line for line in result["next"]),
           "it names one command for all votes")
@@ -266,18 +265,6 @@ def one_round_creates_it(bench):
     registers = bench.run("contract", "get", scheme.registers).stdout
     check("term separate_doubts: bool = true" in registers,
           "a new scheme keeps its funders' doubts apart")
-
-
-def a_later_register_is_connected(bench, scheme):
-    result = scheme.apply("--dry-run")
-    equal(["uses.registry.holds" in step["detail"] for step in result["steps"]
-           if step["what"].startswith("upgrade town.")
-           and step["what"].endswith(" from 2024-01-01")], [True] * 5,
-          "each contract is to read the new register of holds, from its first day")
-    scheme.apply()
-    harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
-                     lambda proposals: not proposals, 60)
-    equal(steps(scheme.apply()), [], "and that is done once")
 
 
 def a_later_tax_gets_its_roles(bench, scheme):
@@ -365,11 +352,10 @@ def main(bench, _args):
     nothing_changes_again(bench, scheme)
     an_earlier_scheme_is_upgraded(bench)
     one_round_creates_it(bench)
-    a_later_register_is_connected(bench, scheme)
     a_later_tax_gets_its_roles(bench, scheme)
     the_yearly_run_needs_no_upgrade(bench, scheme)
     later_funders_hold(bench, scheme)
 
 
 if __name__ == "__main__":
-    harness.main(main, level=4)
+    harness.main(main)

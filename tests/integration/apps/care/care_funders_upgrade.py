@@ -1,4 +1,4 @@
-"""A scheme that release 0.4.0 has run, with open and paid claims, is upgraded, nodes first. It
+"""A scheme with the contracts of release 0.4, and with open and paid claims, is upgraded. It
 gains a third funder, and recalculates its old claims without undoing the officers' decisions."""
 import json
 import secrets
@@ -6,8 +6,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import harness
-import released
-import releases
+from care_scheme import contract_settings
 from harness import check, equal
 
 from apps.care.demo import caseload
@@ -15,7 +14,6 @@ from apps.care.story import (CARE, CITY, CITY_OFFICER, COURT, DAAN, DOCUMENTS, O
                              PAYER, REGISTERS, YEAR, month)
 from apps.common.demo import Story
 
-RELEASE_0_4 = "a8992262"
 AUDITOR = "rijnstad.rekenkamer"
 VILLAGE, VILLAGE_OFFICERS = "dorp.gemeente", ("dorp.m1", "dorp.m2")
 # Each claim has two days of ten hours, and its own agreement at 20 EUR an hour.
@@ -35,7 +33,7 @@ def days(story, second_rate=20):
 def set_up_office(story):
     story.register(OFFICE, CITY, COURT, PAYER, AUDITOR, OFFICER, CITY_OFFICER, DAAN)
     for template in "mandates", "documents", "care-office", "care", "care-recovery":
-        story.deploy(f"released/0.4/{template}", f"{template}.yaml")
+        story.deploy(f"released/0.4/{template}", contract_settings(template))
     since = month(story, -2)
     for kind in "formal", "informal":
         story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind=kind, rate="24 EUR/h",
@@ -190,19 +188,11 @@ def city_imports_its_case(bench, story):
 
 
 def main(bench, _args):
-    current, bench.build = bench.build, releases.released(RELEASE_0_4)
-    bench.cli = harness.lab_module.binary(bench.build, "concordat")
-    bench.level = harness.CURRENT_LEVEL
-    bench.strict_reads = True
-    bench.up(3, election_ms=3000)
-    tree = Path(bench.folder, "release")
-    check(released.unpack(RELEASE_0_4, tree, "apps/care/demo"), "the release's settings are there")
-    story = Story(tree / "apps/care/demo", Path(bench.lab.folder), Path(bench.build), [])
+    story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
+                  Path(bench.build).resolve(), ["--no-pages"])
+    story.found("Europe/Amsterdam")
     set_up_office(story)
     file_claims(story)
-    for node in bench.nodes:
-        releases.run_as(bench, node, current)
-    story.cli = bench.cli = harness.lab_module.binary(current, "concordat")
     settings = upgrade(bench, story)
     decide_open_claims(story)
     add_funder(story, settings)
@@ -210,10 +200,6 @@ def main(bench, _args):
     recalculate(story)
     reconcile(story, new_cost)
     city_imports_its_case(bench, story)
-    bench.wait_level()
-    bench.kill(bench.nodes[0], 15)
-    check(bench.json("ledger", "audit", bench.lab.path(bench.nodes[0], "data"))["size"] > 0,
-          "the ledger audits from its genesis")
 
 
 if __name__ == "__main__":

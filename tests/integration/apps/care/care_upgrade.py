@@ -1,5 +1,5 @@
 """Care contracts of release 0.3 with a paid and an open claim are upgraded. The paid claim is
-corrected both ways and recovered, and a repaired template reaches the open one. The funders'
+corrected both ways and recovered, and the new rules reach the open one. The funders'
 report catches up with the old version, and follows their advances and a merger."""
 import datetime
 import functools
@@ -93,19 +93,17 @@ def output(story, party, *words):
     return done.stdout, done.stderr
 
 
-def export(story, contract, warning="set-off", people=None):
-    report, said = output(story, PAYER, "bank", "export", contract, "--json", "--people",
-                          people or story.files / "people.csv", "--out", story.folder / "bank",
-                          "--only=pay", f"--due={story.today() + care.YEAR / 50}",
+def export(story, contract, warning="set-off"):
+    report, said = output(story, PAYER, "bank", "export", contract, "--json", "--out",
+                          story.folder / "bank", "--only=pay",
+                          f"--due={story.today() + care.YEAR / 50}",
                           *(["--dry-run"] if contract == CARE else []))
     assert report, said
     return json.loads(report), [line for line in said.splitlines() if warning in line]
 
 
 def upgrade(story):
-    equal(len(export(story, CARE, "pays a claim in full")[1]), 1,
-          "the export warns that the old version orders lowered claims")
-    command = ("proposal", "new", "upgrades", "--effective", str(story.today()))
+    command = ("proposal", "new", "upgrades", "--repair", "--effective=2000-01-01")
     link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
     for template in TEMPLATES[:3]:
         story.run(*command, template)
@@ -113,14 +111,12 @@ def upgrade(story):
     check(re.search(r"(?s)upgrades care .*upgrades care-recovery ", said),
           "an upgrade of the recoveries says that care goes first")
     story.run(*command, "care")
-    report, said = export(story, CARE)
-    check(len(said) == 1 and f"could not check for a set-off with {RECOVERY}" in said[0],
-          "the export says in one line that it cannot check the old recovery contract")
-    equal([order["who"] for order in report["batches"][0]["orders"]], [LINDE], "and still orders")
     story.run(*command, "care-recovery", "--settings", link)
-    equal(export(story, CARE)[1], [], "after both upgrades it checks")
-    [said] = export(story, CARE, "pays a claim in full")[1]
-    check(f"from before {story.today()}" in said, "the old version still reviews last month")
+    for contract in CARE, RECOVERY:
+        story.store_list(contract, PAYER, story.files / "people.csv")
+    report, said = export(story, CARE)
+    equal(([order["who"] for order in report["batches"][0]["orders"]], said), ([LINDE], []),
+          "what was due before the upgrade is ordered")
     report = export(story, RECOVERY)[0]
     equal((report["batches"], [(one["cause"], one["amount"]) for one in report["left"]]),
           ([], [("withheld", "40.00 EUR")]), "what was repaid early before the upgrade stays")
@@ -157,7 +153,6 @@ def correct_and_recover(story, claim, line):
     equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 679, "the budget has paid 315.00 once")
     ordering = ("bank", "export", CARE, "--only=pay", "--except", LINDE, "--json", "--out",
                 story.folder / "bank", f"--due={story.today() + care.YEAR / 50}")
-    story.store_list(CARE, PAYER, story.files / "people.csv")
     report, said = output(story, PAYER, *ordering)
     assert report and json.loads(report)["batches"], report + said
     first = json.loads(report)["batches"][0]["batch"]
@@ -181,21 +176,16 @@ def correct_and_recover(story, claim, line):
           "a correction of a failed transfer follows the line that it corrects")
 
 
-def repair(story, claim):
+def review_open_claim(story, claim):
     def proposed():
         story.submit(OFFICER, CARE, "propose", id=claim, allow=[])
         return next(row["pay"] for row in rows(story, OFFICER, CARE, "claim") if "pay" in row)
 
     story.submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", law="Wlz", kind="formal",
                  rate="60 EUR/h", since=care.month(story, -1))
-    equal(proposed(), "0.00 EUR", "an open claim is still reviewed under the version of its month")
-    for _ in range(2):  # one version for that day, and one for the upgrade's
-        story.run("proposal", "new", "upgrades", "care", "--effective", str(care.month(story, -1)),
-                  "--repair")
-    equal(proposed(), "42.00 EUR", "after a repair, the review uses the corrected rate")
+    equal(proposed(), "42.00 EUR", "the review of an old claim uses the corrected rate")
     story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
     equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 659.5, "and is paid from the budget")
-    equal(export(story, CARE, "pays a claim in full")[1], [], "the export no longer warns")
 
 
 def funders_report(story, party, *options):
@@ -238,12 +228,11 @@ def fail_often(story):
 
 def order_lowered_claim(story, claim, line):
     story.submit(PAYER, CARE, "bank_withdraw", batch="M", who=ELS)
-    people = story.folder / "funders.csv"
-    [said] = export(story, CARE, "found too much", people)[1]
+    [said] = export(story, CARE, "found too much")[1]
     check(f"{ELS} includes 22.50 EUR for claim {claim}" in said,
           "the export names an overpayment that the contract has not withheld")
     correct(story, claim, 5, line | {"minutes": 120}, 45, "The transfer has failed")
-    equal(export(story, CARE, "found too much", people)[1], [], "the same correction withholds it")
+    equal(export(story, CARE, "found too much")[1], [], "the same correction withholds it")
 
 
 def disown(story, claim, caregiver, day):
@@ -273,7 +262,7 @@ def order_disowned_claims(story, often_failed, once_failed):
     story.submit(PAYER, CARE, "bank_withdraw", batch="N", who=LINDE)
     stopped = disown(story, once_failed, LINDE, 10)
     paper = disown(story, often_failed, ELS, 9)
-    said = export(story, CARE, "found too much", story.folder / "funders.csv")[1]
+    said = export(story, CARE, "found too much")[1]
     equal([re.search(r"includes (.*) that officers", line)[1] for line in said],
           [f"22.50 EUR for claim {paper}"],
           "the export names a review's excess too, unless the contract has stopped it")
@@ -441,7 +430,7 @@ def main(bench, _args):
     upgrade(story)
     catch_up(story)
     correct_and_recover(story, paid, line)
-    repair(story, objected)
+    review_open_claim(story, objected)
     fail_often(story)
     bear_overpayment(story, paid, line)
     book_advances(story)

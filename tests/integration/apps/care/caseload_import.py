@@ -10,7 +10,6 @@ import time
 import care_scheme
 import harness
 from care_setup import ZONE
-from contract_versions import deploy
 from harness import check, equal
 
 DEMO = runpy.run_path(os.path.join(harness.ROOT, "apps", "care", "demo", "caseload.py"))
@@ -567,8 +566,6 @@ def merger(north, south):
           "but a new one does")
     refusal = south.run(code=2).stderr
     check("as the successor" in refusal, "a merged funder is told who imports now")
-    bench.raise_level()
-    deploy(bench, "holds", name="registry.holds", parties={"custodian_1": south.party})
     check(any("do not follow a merger" in text for text in scheme.apply("--dry-run")["warnings"]),
           "`care apply` names the step for the register of holds")
 
@@ -595,4 +592,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=4, clients=12)
+    harness.main(main, clients=12)
