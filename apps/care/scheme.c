@@ -3,18 +3,24 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/up_to_date.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/common/current_level.h"
 
-static const struct {
-    const char *table; /* which the care contract reads from it */
-    const char *template;
-} PARTS[SCHEME_PARTS] = {
-    [SCHEME_CARE] = {"claim", "care"},
-    [SCHEME_REGISTERS] = {"officer", "care-office"},
-    [SCHEME_DOCUMENTS] = {"agreement", "documents"},
-    [SCHEME_MANDATES] = {"attestation", "mandates"},
+/* The table that the care contract reads from each part. */
+static const char *const PART_TABLES[SCHEME_PARTS] = {
+    [SCHEME_CARE] = "claim",
+    [SCHEME_REGISTERS] = "officer",
+    [SCHEME_DOCUMENTS] = "agreement",
+    [SCHEME_MANDATES] = "attestation",
 };
+
+/* A care contract with `check_departure` also rejects a proposal whose facts have changed, on which
+ * `care confirm` relies. */
+static const char *const CARE_EVENTS[] = {"recalculate", "set_opening", "refer", "check_departure",
+                                          NULL};
+static const char *const DOCUMENTS_EVENTS[] = {"enter_agreement", NULL};
 
 /* The contract that has the table's rows, for the caller to free; NULL if it is not declared. */
 static char *owner_of(const struct rules_program *p, const char *table)
@@ -36,7 +42,7 @@ err scheme_load(struct session *s, const char *care, struct scheme *ret)
     *ret = (struct scheme){0};
     TRY(law_load(s, care, &ret->parts[SCHEME_CARE]));
     for (size_t part = 0; part < SCHEME_PARTS; part++) {
-        ret->names[part] = owner_of(law_today(&ret->parts[SCHEME_CARE]), PARTS[part].table);
+        ret->names[part] = owner_of(law_today(&ret->parts[SCHEME_CARE]), PART_TABLES[part]);
         if (ret->names[part] == NULL ||
             (part == SCHEME_CARE && strcmp(ret->names[part], care) != 0)) {
             return err_fail(&s->why, ERR_INVALID,
@@ -58,17 +64,20 @@ err scheme_part(struct scheme *scheme, enum scheme_part part, struct law **ret)
     return err_ok();
 }
 
-err scheme_require_event(struct scheme *scheme, enum scheme_part part, const char *event)
+static err require_events(struct scheme *scheme, enum scheme_part part, const char *const *events)
 {
     struct law *law = NULL;
     TRY(scheme_part(scheme, part, &law));
-    if (rules_program_event_find(law_today(law), bytes_text(event)) == NULL) {
-        return err_fail(&law->session->why, ERR_INVALID,
-                        "today's version of %s has no event %s; upgrade the scheme with `concordat "
-                        "care apply`, or this contract with `concordat proposal new upgrades %s`",
-                        law->name, event, PARTS[part].template);
-    }
-    return err_ok();
+    const err e = up_to_date_require(law, &(struct contract_needs){.events = events});
+    return err_is(e, ERR_DENIED) ? err_wrapf(&law->session->why, e, SCHEME_OUT_OF_DATE) : e;
+}
+
+err scheme_require_current(struct scheme *scheme)
+{
+    /* `care apply` is no remedy for the level. */
+    TRY(level_require_current(scheme->parts[SCHEME_CARE].session));
+    TRY(require_events(scheme, SCHEME_CARE, CARE_EVENTS));
+    return require_events(scheme, SCHEME_DOCUMENTS, DOCUMENTS_EVENTS);
 }
 
 void scheme_done(struct scheme *scheme)

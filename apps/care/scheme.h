@@ -18,9 +18,11 @@ err scheme_load(struct session *s, const char *care, struct scheme *ret) ERR_MUS
 /* One of its contracts, which is fetched and compiled on first use. */
 err scheme_part(struct scheme *scheme, enum scheme_part part, struct law **ret) ERR_MUST_USE;
 
-/* INVALID, with the command that upgrades it, if today's version of that part lacks the event. */
-err scheme_require_event(struct scheme *scheme, enum scheme_part part,
-                         const char *event) ERR_MUST_USE;
+#define SCHEME_OUT_OF_DATE                                                                         \
+    "the scheme is out of date (`concordat care apply` upgrades all its contracts)"
+
+/* The check of each command that records. DENIED, with the commands that upgrade the scheme. */
+err scheme_require_current(struct scheme *scheme) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void scheme_done(struct scheme *scheme);

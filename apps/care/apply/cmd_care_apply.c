@@ -3,6 +3,7 @@
 
 #include "apps/care/apply/versions.h"
 #include "apps/common/directory/folder.h"
+#include "cli/common/current_level.h"
 #include "cli/common/show.h"
 #include "cli/governance/key_options.h"
 #include "cli/governance/templates.h"
@@ -74,6 +75,7 @@ static err read_ledger(struct run *r)
     struct session *s = r->session;
     struct status_reply *status = NULL;
     struct bytes answer;
+    TRY(level_require_current(s));
     status_request_encode(&(struct status_request){0}, &s->request);
     TRY(session_ask(s, METHOD_STATUS, &answer));
     TRY(status_reply_decode(answer, &s->arena, &status, &s->why));
@@ -82,7 +84,6 @@ static err read_ledger(struct run *r)
                     "cases; run `concordat proposal new action setting_change --arg "
                     "name=strict_reads --arg value=true`");
     }
-    TRY(session_level(s, &r->level));
     TRY(find_today(r));
     return run_refresh(r);
 }

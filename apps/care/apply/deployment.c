@@ -2,6 +2,7 @@
 #include "apps/care/apply/versions.h"
 
 #include "base/scoped.h"
+#include "cli/common/current_level.h"
 #include "cli/common/measures.h"
 #include "cli/governance/contract_fit.h"
 #include "cli/governance/govern.h"
@@ -10,7 +11,6 @@
 #include "cli/governance/version_review.h"
 #include "input/json_access.h"
 #include "ledger/governance/proposals.h"
-#include "ledger/state/level.h"
 #include "proto/methods.h"
 
 struct deployment {
@@ -22,7 +22,7 @@ struct deployment {
     json_t *told;      /* the set of kept roles that were warned of */
     json_t *open;      /* contract: the numbers of its open proposals */
     const char *votes; /* the numbers to vote on, each after a blank */
-    /* From level 5 on, each proposal of a run follows the one before, so one round decides all. */
+    /* Each proposal of a run follows the one before, so one round decides all. */
     const struct planned_version *chain[PROPOSALS_OWN_MAX];
     size_t chain_count;
     uint64_t chain_end; /* the number of the last one, or 0 */
@@ -132,7 +132,7 @@ static err list_open_proposals(struct deployment *d)
 static err find_obstacle(struct deployment *d, const struct planned_version *v, const char **ret)
 {
     struct run *r = d->run;
-    struct fit_target target = {.registry = d->registry, .level = r->level};
+    struct fit_target target = {.registry = d->registry, .level = level_current()};
     const struct template_source source = {.name = v->contract, .text = v->text};
     struct obstacle obstacle = {NULL, NULL};
     SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
@@ -155,11 +155,9 @@ static void then_vote(struct deployment *d, uint64_t number)
 /* `number` is 0 in a dry run. */
 static void extend_chain(struct deployment *d, const struct planned_version *v, uint64_t number)
 {
-    if (d->run->level >= LEVEL_5) {
-        d->chain[d->chain_count++] = v;
-        d->chain_end = number;
-        d->has_sent_last = true;
-    }
+    d->chain[d->chain_count++] = v;
+    d->chain_end = number;
+    d->has_sent_last = true;
 }
 
 static err propose(struct deployment *d, const struct planned_version *v)

@@ -38,7 +38,6 @@ struct run {
     /* With --unsigned: the party whose steps are written for her to sign. The file may then be a
      * stranger's, so no path in it is used. */
     const char *signer;
-    uint32_t level;
     const char *today; /* in the scheme's zone */
     struct version_list deployed;
     struct law laws[CARE_CONTRACTS]; /* see run_law */

@@ -8,7 +8,6 @@
 #include "cli/governance/template_upgrades.h"
 #include "cli/template/header.h"
 #include "cli/template/review.h"
-#include "ledger/state/level.h"
 
 #define CHILDHOOD_YEARS "18" /* a parent's mandate must be able to last that long */
 
@@ -20,7 +19,6 @@ struct planner {
     const char *name;
     const struct contract_versions *deployed; /* NULL: it is new */
     struct planned_version **end;
-    bool has_holds; /* the register is deployed, or planned */
 };
 
 /* The deployed version whose settings an upgrade continues. */
@@ -49,17 +47,6 @@ static err put_term_unless_stated(struct planner *p, const char *name, const cha
     return put(p, SETTING_TERM, name, text);
 }
 
-static bool can_read_holds(const struct planner *p)
-{
-    const struct contract_template *t = &p->in.from;
-    for (size_t i = 0; i < t->optional.count; i++) {
-        if (strcmp(t->optional.list[i].contract, HOLDS_CONTRACT) == 0) {
-            return p->has_holds && template_level_needed(t, (uint32_t)1 << i) <= p->run->level;
-        }
-    }
-    return false;
-}
-
 static const char *stated_title(const struct scheme_file *f, enum care_contract contract)
 {
     return f->titles[contract] == NULL && contract == CONTRACT_CARE ? f->title
@@ -77,7 +64,7 @@ static err put_defaults_of_new(struct planner *p, enum care_contract contract)
     TRY(put(p, SETTING_TITLE, "", stated_title(f, contract) == NULL ? title : NULL));
     TRY(put(p, SETTING_EFFECTIVE, "", f->effective));
     TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_CARE].used_as, f->contracts[CONTRACT_CARE]));
-    TRY(put(p, SETTING_USES, HOLDS_CONTRACT, can_read_holds(p) ? HOLDS_CONTRACT : NULL));
+    TRY(put(p, SETTING_USES, HOLDS_CONTRACT, HOLDS_CONTRACT));
     if (f->funders->next != NULL) {
         /* In one shared list, a funder would learn of the others' doubts from its rejections. */
         TRY(put_term_unless_stated(p, "separate_doubts", "true"));
@@ -89,7 +76,7 @@ static err put_settings(struct planner *p, enum care_contract contract)
 {
     const struct run *r = p->run;
     const struct scheme_file *f = r->file;
-    const char *exact = r->level >= LEVEL_4 ? "true" : NULL;
+    const char *exact = "true";
     p->in.settings = f->terms[contract];
     TRY(put(p, SETTING_NAME, "", p->name));
     TRY(put(p, SETTING_TITLE, "", stated_title(f, contract)));
@@ -166,7 +153,6 @@ static err add_version(struct planner *p, const struct template_build *built,
 {
     struct run *r = p->run;
     const struct template_output *out = &built->output;
-    TRY(template_check_level(&p->in, built, &r->session->why));
     if (built->compiled.missing_measures[0] != '\0') {
         return err_fail(&r->session->why, ERR_INVALID,
                         "the ledger lacks a measure: concordat proposal new action measure_add "
@@ -187,7 +173,7 @@ static err add_version(struct planner *p, const struct template_build *built,
                                template_settings_text(&out->settings, SETTING_EFFECTIVE, "")),
         .differences = before != NULL || r->is_dry ? differences(p, before, &out->settings) : "",
         .text = arena_copy(&r->arena, out->source.text),
-        .policy = arena_copy(&r->arena, r->level >= LEVEL_3 ? out->source.policy : bytes_text("")),
+        .policy = arena_copy(&r->arena, out->source.policy),
     };
     if (r->is_dry) {
         v->differences = RUN_TEXT(r, "%s%s", v->differences, preview(p, built));
@@ -357,7 +343,7 @@ static err include_holds(struct planner *p, const char *first_day, bool *ret_inc
     int32_t day = INT32_MAX;
     struct survey found = {0};
     (void)rules_day_parse(bytes_text(first_day), &day);
-    if (can_read_holds(p) && day <= version_next_date(&p->deployed->history, INT32_MIN)) {
+    if (day <= version_next_date(&p->deployed->history, INT32_MIN)) {
         TRY(survey_versions(p, day, &found));
     }
     *ret_included = found.ignores_holds;
@@ -386,8 +372,7 @@ static err plan_upgrade(struct planner *p)
     TRY(choose_first_day(p, &day));
     TRY(include_holds(p, day, &is_connected));
     TRY(plan_changes(p, day, latest->text));
-    return can_read_holds(p) && !is_connected ? connect_holds(p, p->end != end, latest->text)
-                                              : err_ok();
+    return is_connected ? err_ok() : connect_holds(p, p->end != end, latest->text);
 }
 
 /* ---- all contracts ---- */
@@ -440,21 +425,6 @@ static err plan_directory(struct planner *p)
     return render(p, &p->in.settings, bytes_text(""), NULL);
 }
 
-/* Only with a new scheme, and if each funder can be a custodian. */
-static bool wants_holds(const struct run *r)
-{
-    size_t funders = 0;
-    for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
-        funders++;
-    }
-    for (size_t i = 0; i < CARE_CONTRACTS; i++) {
-        if (version_list_find(&r->deployed, bytes_text(r->file->contracts[i])) != NULL) {
-            return false;
-        }
-    }
-    return r->level >= LEVEL_5 && funders <= HOLDS_CUSTODIANS_MAX;
-}
-
 static err plan_holds(struct planner *p)
 {
     struct run *r = p->run;
@@ -463,10 +433,16 @@ static err plan_holds(struct planner *p)
     TRY(put(p, SETTING_NAME, "", HOLDS_CONTRACT));
     TRY(put(p, SETTING_EFFECTIVE, "", r->file->effective));
     for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
+        if (number == HOLDS_CUSTODIANS_MAX) {
+            run_warn(r, RUN_TEXT(r,
+                                 "%s is no custodian of " HOLDS_CONTRACT ", whose roles are all "
+                                 "taken; a custodian must place its legal holds",
+                                 f->party));
+            continue;
+        }
         TRY(put(p, SETTING_PARTY, RUN_TEXT(r, "custodian_%d", ++number), f->party));
     }
     TRY(put(p, SETTING_PARTY, "archivist_1", r->roles[ROLE_PAYER]));
-    p->has_holds = true;
     return render(p, &p->in.settings, bytes_text(""), NULL);
 }
 
@@ -505,19 +481,16 @@ static void warn_of_short_mandates(struct run *r)
 err versions_plan(struct run *r, struct planned_version **ret)
 {
     struct planner p = {.run = r, .end = ret};
-    err e = err_ok();
     *ret = NULL;
     warn_of_short_mandates(r);
-    p.has_holds = version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL;
-    if (p.has_holds || wants_holds(r)) {
-        e = p.has_holds ? plan_seats(&p) : plan_holds(&p);
-        template_input_close(&p.in);
-    }
+    const bool has_holds = version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL;
+    err e = has_holds ? plan_seats(&p) : plan_holds(&p);
+    template_input_close(&p.in);
     for (enum care_contract contract = 0; contract < CARE_CONTRACTS && !failed(e); contract++) {
         e = plan_contract(&p, contract);
         template_input_close(&p.in);
     }
-    if (!failed(e) && r->level >= LEVEL_3) { /* it reads the mandates */
+    if (!failed(e)) { /* it reads the mandates */
         e = plan_directory(&p);
         template_input_close(&p.in);
     }

@@ -207,8 +207,7 @@ static err carry_out(struct import *m)
 static err import(struct import *m)
 {
     TRY(scheme_load(&m->session, m->given->arguments[0], &m->scheme));
-    TRY(scheme_require_event(&m->scheme, SCHEME_CARE, "set_opening"));
-    TRY(scheme_require_event(&m->scheme, SCHEME_DOCUMENTS, "enter_agreement"));
+    TRY(scheme_require_current(&m->scheme));
     TRY(choose_funder(m));
     TRY(law_ledger_day(&m->session, &m->plan.today));
     TRY(read_file(m));

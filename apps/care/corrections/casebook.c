@@ -106,16 +106,6 @@ bool casebook_handles(const struct casebook *book, const char *budget)
     return json_object_get(book->budgets, budget) != NULL;
 }
 
-err casebook_ask_version(struct casebook *book, struct entry *entry)
-{
-    const struct rules_program *version = law_today(book->law);
-    if (entry_is_review(entry)) {
-        TRY(law_in_force(book->law, entry->claim->from, &version));
-    }
-    entry->is_checked_by_contract = program_definition(version, bytes_text("day_stands")) != NULL;
-    return err_ok();
-}
-
 static void take_budget(void *ctx, struct table_row *row)
 {
     struct casebook *book = ctx;

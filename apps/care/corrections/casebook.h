@@ -49,9 +49,6 @@ struct entry *casebook_entry(struct casebook *book, const struct care_claim *cla
 /* Whether the officer decides the cases of this budget. */
 bool casebook_handles(const struct casebook *book, const char *budget);
 
-/* Sets `is_checked_by_contract`, by the version that would confirm the entry. */
-err casebook_ask_version(struct casebook *book, struct entry *entry) ERR_MUST_USE;
-
 /* The command that confirms this list, with today's selection and further options. */
 const char *casebook_confirm_command(struct casebook *book, const char *options,
                                      const struct entries *list);

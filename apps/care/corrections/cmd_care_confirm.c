@@ -200,12 +200,10 @@ static void print_consequences(struct confirm_command *c)
         printf("overpaid: %s to %s for claim %s\n", entry_money(a, e->overpaid),
                e->claim->caregiver, e->claim->id);
     }
-    if (x->overpaid.count > 0 && program_has_field(law_today(c->book.law), "lowered", "excess")) {
+    if (x->overpaid.count > 0) {
         puts("If that transfer is ordered and the bank does not have it yet, the payer's "
              "`concordat bank "
              "withdraw` and a new export leave out the excess, and nothing is to be asked back.");
-    }
-    if (x->overpaid.count > 0) {
         puts("To ask that back, an officer sends `propose` to the recovery contract, with the "
              "claim as `matter`.");
     }
@@ -262,6 +260,7 @@ static err confirm(struct confirm_command *c)
 {
     TRY(read_options(c));
     TRY(casebook_open(&c->session, &c->book));
+    TRY(scheme_require_current(&c->book.scheme));
     TRY(list(c));
     TRY(decide(c));
     const bool sends = c->refusal == NULL && !given_has(c->given, "dry-run");

@@ -110,7 +110,7 @@ static err recalculate(struct session *s, struct casebook *book, struct recalcul
         return err_fail(&s->why, ERR_INVALID, "--reason is empty; say what has changed");
     }
     TRY(casebook_open(s, book));
-    TRY(scheme_require_event(&book->scheme, SCHEME_CARE, "recalculate"));
+    TRY(scheme_require_current(&book->scheme));
     TRY(casebook_read(book));
     TRY(recalculation_find(book, r));
     TRY(proposes ? recalculation_submit(r, reason)

@@ -9,11 +9,6 @@
 #include "cli/common/unsigned.h"
 #include "input/json_access.h"
 
-static bool is_recalculated(const struct entry *e)
-{
-    return e == e->claim->draft && e->kind != KIND_CORRECTION;
-}
-
 /* ---- events ---- */
 
 static void take_held_day(void *allow, struct table_row *row)
@@ -55,9 +50,7 @@ static void add_confirmation(struct tasks *tasks, struct task *task)
  * whether the claim is then right. */
 static err plan_tasks(struct confirmation *c, bool is_trial, struct tasks *tasks)
 {
-    const bool recalculates =
-        is_trial && c->action == ACTION_CONFIRM &&
-        rules_program_event_find(law_today(c->book->law), bytes_text("recalculate")) != NULL;
+    const bool recalculates = is_trial && c->action == ACTION_CONFIRM;
     err e = err_ok();
     *tasks = (struct tasks){.book = c->book};
     for (size_t i = 0; i < c->ready.count && !failed(e); i++) {
@@ -127,66 +120,11 @@ static void list_claim(struct confirmation *c, const struct care_claim *claim)
     }
 }
 
-/* ---- stale proposals under version 5 ----
- *
- * That version confirms most proposals whatever has changed since, so they are compared here with a
- * recalculation. It still decides the reviews of months that an upgrade has not reached. */
-
-static enum obstacle stale_obstacle(const struct entry *e)
-{
-    if (entry_is_review(e)) {
-        return OBSTACLE_STALE_REVIEW;
-    }
-    return e->kind == KIND_CORRECTION ? OBSTACLE_STALE_CORRECTION : OBSTACLE_STALE;
-}
-
-/* `next`: the recalculation that follows its confirmation. A review cannot change what was paid
- * before it, nor pay more than is claimed. */
-static bool is_stale(const struct casebook *book, const struct entry *e, const struct entry *next)
-{
-    if (e->is_checked_by_contract) {
-        return false;
-    }
-    if (entry_is_review(e)) {
-        return e->claim->is_held && e->before == 0 && next->after < next->before;
-    }
-    const bool is_compared = is_recalculated(e) && casebook_handles(book, e->claim->budget);
-    return !is_compared && next->after != next->before;
-}
-
-static void take_fresh_result(void *ctx, const struct task *task)
-{
-    struct confirmation *c = ctx;
-    if (task->steps[0].rejection != NULL) {
-        entry_reject(task->entry, task->steps[0].rejection);
-    } else if (!entry_equals(task->entry, task_recalculated(c->book, task, &task->steps[0]))) {
-        task->entry->obstacle = OBSTACLE_STALE;
-    }
-}
-
-/* Of another funder's claim, she can ask this only as if she had taken it over: see take_trial. */
-static err check_drafts(struct confirmation *c)
-{
-    struct tasks tasks = {.book = c->book};
-    for (size_t i = 0; i < c->ready.count; i++) {
-        TRY(casebook_ask_version(c->book, c->ready.items[i]));
-    }
-    for (size_t i = 0; i < c->ready.count; i++) {
-        struct entry *e = c->ready.items[i];
-        if (e->obstacle == OBSTACLE_NONE && !e->is_checked_by_contract && is_recalculated(e) &&
-            casebook_handles(c->book, e->claim->budget)) {
-            task_add_recalculation(&tasks, tasks_add(&tasks, e), TRIAL_REASON);
-        }
-    }
-    return tasks_try(&tasks, take_fresh_result, c);
-}
-
 /* ---- the list, in order ---- */
 
 struct trial {
     struct confirmation *confirmation;
     const struct entry *previous; /* the last accepted one */
-    bool must_repeat;             /* later tasks have seen the effects of one that is now blocked */
 };
 
 static void block(struct trial *t, struct entry *e, const char *rejection)
@@ -240,29 +178,18 @@ static void take_trial(void *ctx, const struct task *task)
     if (task->step_count == 1 || task->steps[1].rejection != NULL) {
         return;
     }
-    const struct entry *next = task_recalculated(c->book, task, &task->steps[1]);
-    if (is_stale(c->book, e, next)) {
-        e->obstacle = stale_obstacle(e);
-        e->detail =
-            arena_printf(&c->book->arena, "(%s)", entry_money(&c->book->arena, next->after));
-        t->must_repeat = true;
-    } else if (next->causes != 0) {
+    if (task_recalculated(c->book, task, &task->steps[1])->causes != 0) {
         c->recalculation_due = true;
     }
 }
 
-/* Each further round has an entry less. */
 static err try_in_order(struct confirmation *c)
 {
-    struct trial t = {.must_repeat = true};
-    while (t.must_repeat) {
-        struct tasks tasks;
-        t = (struct trial){.confirmation = c};
-        c->recalculation_due = false;
-        TRY(plan_tasks(c, true, &tasks));
-        TRY(tasks_try(&tasks, take_trial, &t));
-    }
-    return err_ok();
+    struct trial t = {.confirmation = c};
+    struct tasks tasks;
+    c->recalculation_due = false;
+    TRY(plan_tasks(c, true, &tasks));
+    return tasks_try(&tasks, take_trial, &t);
 }
 
 /* ---- what follows ---- */
@@ -325,9 +252,6 @@ err confirmation_find(struct confirmation *c)
     TRY(shared_days_find(c->book));
     for (size_t i = 0; i < c->book->count; i++) {
         list_claim(c, c->book->claims[i]);
-    }
-    if (c->action == ACTION_CONFIRM) {
-        TRY(check_drafts(c));
     }
     TRY(try_in_order(c));
     entries_move_blocked(&c->ready, &c->blocked);

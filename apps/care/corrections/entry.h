@@ -87,7 +87,6 @@ struct entry {
     int64_t more_minutes;             /* that may now be due */
     const char *alternative_to;       /* an attempt for the same days that may deserve them too */
     int64_t overpaid;
-    bool is_checked_by_contract; /* whose version rejects the proposal once it is stale */
     enum obstacle obstacle;
     const char *detail; /* the contract's reason, or the claim that comes first; or NULL */
 };

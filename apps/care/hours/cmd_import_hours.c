@@ -146,7 +146,6 @@ static err plan_timesheets(struct import *m)
     /* No live claim has any of these days, so nothing is withdrawn. */
     m->planning = (struct plan_options){.replaces = true};
     struct waiting waiting;
-    TRY(scheme_require_event(&m->scheme, SCHEME_CARE, "refer")); /* its officers read timesheets */
     TRY(load_cases(m));
     TRY(cases_load_claims(&m->cases));
     TRY(waiting_find(&m->cases, &options, &m->findings, &waiting));
@@ -172,6 +171,7 @@ static err import(struct import *m)
     TRY(read_date(&m->session, "received", &requests.received));
     TRY(read_date(&m->session, "handed-over-on", &requests.handed_over));
     TRY(scheme_load(&m->session, g->arguments[0], &m->scheme));
+    TRY(scheme_require_current(&m->scheme));
     /* A file is sent whole or not at all. An officer cannot correct a timesheet, so a wrong one
      * must not hold up the others. */
     const bool has_file = !given_has(g, "handed-over");

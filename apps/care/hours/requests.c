@@ -174,27 +174,6 @@ static err events_of(const struct hours_requests *r, const struct period *p, str
     return add_event(law, e, claim_json(r, p), a, ret);
 }
 
-/* A claim is judged by the version that governs its first day. */
-static err check_version(const struct hours_requests *r, struct period *p)
-{
-    struct law *law = care_of(r);
-    const struct rules_program *program = NULL;
-    if (!period_is_filed(p) || p->role != ROLE_OFFICER) {
-        return err_ok();
-    }
-    TRY(law_in_force(law, p->from, &program));
-    if (!program_has_field(program, "paper", "received")) {
-        char day[CIVIL_DATE_TEXT_MAX];
-        civil_day_print(p->from, day);
-        p->is_refused = true;
-        find_fault(r->findings, &p->days[0]->at, bytes_text(day),
-                   "the version of %s that governs this day takes no paper claims; upgrade it "
-                   "with `concordat proposal new upgrades care --repair --effective DATE`",
-                   law->name);
-    }
-    return err_ok();
-}
-
 static void note_refusal(const struct hours_requests *r, struct period *p, struct bytes why)
 {
     p->is_refused = true;
@@ -433,9 +412,6 @@ static err report_days_after_death(const struct hours_requests *r, struct period
 
 err hours_requests_try(struct hours_requests *r)
 {
-    for (size_t i = 0; i < r->plan->count; i++) {
-        TRY(check_version(r, &r->plan->periods[i]));
-    }
     SCOPED(arena) scratch = arena_empty(SCRATCH_BYTES_MAX);
     err e = try_all(r, &scratch);
     for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {

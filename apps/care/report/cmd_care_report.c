@@ -149,7 +149,11 @@ static err load_contracts(struct reporting *r)
 {
     struct funder_books *b = &r->books;
     TRY(scheme_load(b->session, r->given->arguments[0], &r->scheme));
-    TRY(scheme_require_event(&r->scheme, SCHEME_CARE, "assign_advance"));
+    if (!funders_are_recorded(&r->scheme.parts[SCHEME_CARE])) {
+        return err_fail(&b->session->why, ERR_DENIED,
+                        SCHEME_OUT_OF_DATE ": today's version of %s keeps no totals of its funders",
+                        r->scheme.names[SCHEME_CARE]);
+    }
     b->laws[b->law_count++] = &r->scheme.parts[SCHEME_CARE];
     b->payer =
         arena_text(b->arena, rules_party_in_role(law_today(b->laws[0]), bytes_text("payer")));

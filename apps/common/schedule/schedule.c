@@ -12,8 +12,6 @@
 #include "rules/tools/retention.h"
 #include "rules/tools/table_end.h"
 
-enum { PRUNING_LEVEL = 4 };
-
 /* One contract, as it is in force today. */
 struct subject {
     struct session *session;
@@ -316,12 +314,6 @@ static err ask_history_days(struct session *s, uint64_t *ret)
 {
     struct history_reply *reply = NULL;
     struct bytes answer;
-    uint32_t level = 0;
-    *ret = 0;
-    TRY(session_level(s, &level));
-    if (level < PRUNING_LEVEL) { /* its nodes may not know the question */
-        return err_ok();
-    }
     history_request_encode(&(struct history_request){0}, &s->request);
     TRY(session_ask(s, METHOD_HISTORY, &answer));
     TRY(history_reply_decode(answer, &s->arena, &reply, &s->why));

@@ -11,6 +11,7 @@
 #include "apps/common/yearly/yearly.h"
 #include "base/clock.h"
 #include "base/scoped.h"
+#include "cli/common/current_level.h"
 #include "cli/common/prompt.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -46,16 +47,13 @@ struct run_command {
     int code;
 };
 
-/* While the nodes hold a step, it is behind their clocks. Older nodes tell only their clock. */
+/* While the nodes hold a step, it is behind their clocks. */
 static err read_ledger_time(struct session *s, uint64_t *ret_ns)
 {
     struct clocks_reply *reply = NULL;
     struct bytes answer;
     clocks_request_encode(&(struct clocks_request){0}, &s->request);
-    const err e = session_ask(s, METHOD_CLOCKS, &answer);
-    if (failed(e)) {
-        return err_is(e, ERR_TIMEOUT) ? e : law_ledger_now(s, ret_ns);
-    }
+    TRY(session_ask(s, METHOD_CLOCKS, &answer));
     TRY(clocks_reply_decode(answer, &s->arena, &reply, &s->why));
     *ret_ns = reply->time_ns;
     return err_ok();
@@ -172,6 +170,7 @@ static err confirm(struct run_command *r)
 static err run_year(struct run_command *r)
 {
     const struct given *g = r->given;
+    TRY(level_require_current(&r->session));
     TRY(survey_make(&r->session, g->arguments, g->argument_count, &r->survey));
     TRY(check_clocks(r));
     TRY(check_selection(r));
@@ -223,5 +222,5 @@ const struct command RETENTION_RUN = {
     OPTIONS,
     "  concordat retention run --dry-run\n"
     "  concordat retention run\n"
-    "  concordat retention run solar.roq --before 2027-01-01 --yes\n",
+    "  concordat retention run roquefort.energy --before 2027-01-01 --yes\n",
     run};

@@ -4,8 +4,6 @@
 #include "cli/governance/govern.h"
 #include "cli/governance/proposals.h"
 
-enum { PRUNING_LEVEL = 4 };
-
 /* 0 if none is open. */
 static err find_open_pruning(struct session *s, uint64_t *ret_number)
 {
@@ -47,13 +45,9 @@ static err find_due_day(struct yearly *y, int32_t *ret)
 
 err history_step(struct yearly *y)
 {
-    uint32_t level = 0;
     int32_t day = NO_DAY;
     uint64_t proposal = 0;
-    TRY(session_level(y->session, &level));
-    if (level >= PRUNING_LEVEL) {
-        TRY(find_due_day(y, &day));
-    }
+    TRY(find_due_day(y, &day));
     if (day == NO_DAY) {
         return err_ok();
     }

@@ -16,8 +16,6 @@
 #include "proto/methods.h"
 #include "proto/persons.h"
 
-enum { CLOSING_LEVEL = 4 };
-
 struct closing {
     struct yearly *y;
     char institution[NAME_BYTES_MAX + 1];
@@ -76,7 +74,7 @@ static bool find_departed(struct closing *c)
                     "left. Issue one with `concordat certificate new --officer --party PARTY`");
     } else if (failed(e)) {
         yearly_tell(c->y, "waits", NULL, "No party is closed until the nodes tell who has left: %s",
-                    s->refusal.unimplemented ? "they run an earlier release" : s->why.text);
+                    s->why.text);
     }
     return !failed(e);
 }
@@ -285,9 +283,7 @@ bool parties_step_is_wanted(const struct given *g, const struct profile *profile
 
 err parties_step(struct yearly *y)
 {
-    uint32_t level = 0;
-    TRY(session_level(y->session, &level));
-    if (level < CLOSING_LEVEL || !parties_step_is_wanted(y->given, &y->session->profile)) {
+    if (!parties_step_is_wanted(y->given, &y->session->profile)) {
         return err_ok();
     }
     struct closing c = {

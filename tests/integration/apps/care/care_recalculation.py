@@ -326,11 +326,12 @@ def stale_proposals(o, name):
 
 
 def version_5(o):
-    """That contract would confirm these, so the command checks them."""
+    """That contract would confirm a stale proposal."""
     old = Office(o.story, "rijnstad.old")
     settings = contract_settings("care").read_text(encoding="utf-8").replace(CARE, old.care)
     o.story.deploy("released/0.5/care", o.story.write("old.yaml", settings))
-    stale_proposals(old, "old")
+    refused = old.run(CITY_OFFICER, "confirm", code=1).stderr
+    check("care apply" in refused and "nothing was recorded" in refused, "so it must be upgraded")
 
 
 def own_money(o):
