@@ -1,6 +1,6 @@
 /* Finds the files that belong to a contract. They have its name and another extension:
  *
- *     NAME.rules  NAME.access  NAME.conditions  NAME.exact  NAME.tests/
+ *     NAME.rules  NAME.access  NAME.conditions  NAME.tests/
  *     src/NAME.rules    the source of NAME.rules; it shares the files that it lacks itself */
 #ifndef CLI_COMMON_CONTRACT_PATHS_H
 #define CLI_COMMON_CONTRACT_PATHS_H

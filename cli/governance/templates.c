@@ -67,6 +67,20 @@ static err read_companion_file(const char *template_path, const char *extension,
     return policy_file_read(path, a, ret, reterr); /* it normalizes what editors add */
 }
 
+/* Ignoring it would make the next version's read policy wider than the deployed one. */
+static err refuse_exact_file(const char *template_path, struct arena *a, struct errtext *reterr)
+{
+    const char *path = contract_companion(template_path, ".exact", a);
+    if (path == NULL || access(path, F_OK) != 0) {
+        return err_ok();
+    }
+    return err_fail(reterr, ERR_INVALID,
+                    "%s: a template has one read policy; move these statements into its .access "
+                    "file as `access 2`, delete each `allow` that a line `without` names, and "
+                    "remove this file and the setting `exact_reads`",
+                    path);
+}
+
 static err find_source(const char *name, struct arena *a, struct template_source *ret,
                        struct test_files *ret_tests, struct errtext *reterr)
 {
@@ -96,7 +110,7 @@ static err find_source(const char *name, struct arena *a, struct template_source
         ret->example = test_folder_example(ret_tests);
     }
     TRY(read_companion_file(name, ".conditions", a, &ret->conditions, reterr));
-    TRY(read_companion_file(name, ".exact", a, &ret->exact, reterr));
+    TRY(ret->exact.size > 0 ? err_ok() : refuse_exact_file(name, a, reterr));
     const char *policy = policy_file_beside(name, a);
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
@@ -251,10 +265,7 @@ const char *template_example_fault(const struct contract_template *from,
 err template_check_level(const struct template_input *in, const struct template_build *built,
                          struct errtext *reterr)
 {
-    const err e = policy_level_check(built->output.source.policy, in->level, reterr);
-    const bool exact =
-        template_settings_find(&built->output.settings, SETTING_EXACT_READS, "") != NULL;
-    return failed(e) && exact ? err_wrapf(reterr, e, "exact_reads") : e;
+    return policy_level_check(built->output.source.policy, in->level, reterr);
 }
 
 err template_check_strict(const struct given *g, const struct contract_template *from,

@@ -1,4 +1,5 @@
-/* The read policy that the setting `exact_reads` renders. NAME.exact, beside NAME.access, holds the
+/* The read policy that the setting `exact_reads` of a released template renders, by which a
+ * deployed contract is recognized. NAME.exact, beside NAME.access in contracts/released, holds the
  * statements and tests to append, after any lines `without "description"`, each of which drops the
  * `allow` with that description. */
 #ifndef CLI_TEMPLATE_EXACT_H

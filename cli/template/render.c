@@ -157,7 +157,7 @@ static err edit_enumerations(struct renderer *r, const struct template_setting *
     return err_ok();
 }
 
-/* `define exact_reads(): bool = false` tells the contract of that setting. */
+/* `define exact_reads(): bool = false` tells a released contract of that setting. */
 static void edit_exact_reads(struct renderer *r)
 {
     enum { NAME_TO_VALUE = 6 }; /* exact_reads ( ) : bool = */

@@ -58,6 +58,11 @@ bool setting_equal(const struct template_setting *a, const struct template_setti
     return equal;
 }
 
+bool setting_is_obsolete_term(const struct template_setting *s)
+{
+    return s->kind == SETTING_TERM && strcmp(s->name, "separate_doubts") == 0;
+}
+
 err setting_refuse(const struct template_setting *s, struct errtext *reterr, const char *fmt, ...)
 {
     char why[ERR_TEXT_MAX];
@@ -244,11 +249,10 @@ static err read_document(struct settings_reader *r)
             kind++;
         }
         if (kind == SETTING_KINDS) {
-            return err_fail(
-                r->why, ERR_INVALID,
-                "line %zu: unknown key '%s'; use name, title, effective, zone or exact_reads, or "
-                "indent it with spaces under parties, terms, uses or measures",
-                r->line, r->text);
+            return err_fail(r->why, ERR_INVALID,
+                            "line %zu: unknown key '%s'; use name, title, effective or zone, or "
+                            "indent it with spaces under parties, terms, uses or measures",
+                            r->line, r->text);
         }
         TRY(kind < SETTING_PARTY ? read_setting(r, kind, "") : settings_read_section(r, kind));
         TRY(settings_reader_next(r));

@@ -20,7 +20,7 @@ enum setting_kind {
     SETTING_TITLE,
     SETTING_EFFECTIVE,
     SETTING_ZONE,
-    SETTING_EXACT_READS,
+    SETTING_EXACT_READS, /* only of released templates */
     SETTING_PARTY,
     SETTING_TERM,
     SETTING_USES,
@@ -73,6 +73,9 @@ const char *template_settings_text(const struct template_settings *s, enum setti
 struct template_setting setting_of(enum setting_kind kind, const char *name, const char *text,
                                    struct arena *a);
 bool setting_equal(const struct template_setting *a, const struct template_setting *b);
+
+/* Whether only released templates have this term, so that a deployed contract may name it. */
+bool setting_is_obsolete_term(const struct template_setting *s);
 
 /* "terms.vat", and "19 pct, 20 pct from 2027-01-01". */
 const char *setting_key(const struct template_setting *s, struct arena *a);

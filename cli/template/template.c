@@ -3,7 +3,6 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "base/utf8.h"
-#include "cli/template/exact.h"
 #include "cli/template/tokens.h"
 #include "cli/template/values.h"
 #include "crypto/sha256.h"
@@ -88,8 +87,7 @@ static bool absent_or_equal(struct bytes given, struct bytes delivered)
 const struct template_source *template_unedited(const struct template_source *source)
 {
     for (const struct template_source *t = TEMPLATES; t < TEMPLATES + TEMPLATES_COUNT; t++) {
-        if (bytes_equal(source->text, t->text) && absent_or_equal(source->policy, t->policy) &&
-            absent_or_equal(source->exact, t->exact)) {
+        if (bytes_equal(source->text, t->text) && absent_or_equal(source->policy, t->policy)) {
             return t;
         }
     }
@@ -164,8 +162,7 @@ static err add_default(struct contract_template *t, enum setting_kind kind, cons
         [SETTING_TITLE] = "Shown to voters and users.",
         [SETTING_EFFECTIVE] = "The first day to which the contract applies.",
         [SETTING_ZONE] = "The time zone of its days and deadlines.",
-        [SETTING_EXACT_READS] =
-            "If true, each role reads only its own cases. Needs feature level 4.",
+        [SETTING_EXACT_READS] = "If true, each role reads only its own cases.",
         [SETTING_USES] = "the name of this contract on your ledger",
         [SETTING_MEASURE] = "another currency; amounts are not converted",
     };
@@ -408,13 +405,6 @@ static err test_policy(const struct rules_program *program, struct bytes text,
     return e;
 }
 
-static err test_exact_policy(const struct contract_template *t, struct errtext *reterr)
-{
-    struct bytes text = {0};
-    TRY(template_exact_policy(&t->source, t->arena, &text, reterr));
-    return test_policy(t->program, text, reterr);
-}
-
 err template_test(const struct contract_template *t, struct errtext *reterr)
 {
     struct rules_test_result result;
@@ -423,13 +413,9 @@ err template_test(const struct contract_template *t, struct errtext *reterr)
         rules_test_run(t->program, i, &steps, &result);
         TRY(test_result(&result, reterr));
     }
-    err e =
+    const err e =
         t->source.policy.size > 0 ? test_policy(t->program, t->source.policy, reterr) : err_ok();
-    if (failed(e)) {
-        return err_wrapf(reterr, e, "read policy");
-    }
-    e = t->source.exact.size > 0 ? test_exact_policy(t, reterr) : err_ok();
-    return failed(e) ? err_wrapf(reterr, e, "read policy with exact_reads") : e;
+    return failed(e) ? err_wrapf(reterr, e, "read policy") : e;
 }
 
 void template_close(struct contract_template *t)

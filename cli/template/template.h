@@ -14,7 +14,7 @@ struct template_source {
     const char *name;          /* the file's stem */
     struct bytes text, policy; /* the policy may be empty */
     struct bytes conditions;   /* on its terms; may be empty */
-    struct bytes exact;        /* see exact.h; may be empty */
+    struct bytes exact;        /* only of released templates; see exact.h */
     struct bytes example;      /* the test file with its worked example; may be empty */
     bool delivered;
     const char *release; /* "0.3" for a delivered source of contracts/released; otherwise NULL */

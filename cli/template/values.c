@@ -195,7 +195,13 @@ static err refuse_unknown(const struct contract_template *t, const struct templa
         return setting_refuse(s, reterr, "the template does not use exactly one time zone");
     }
     if (s->kind == SETTING_EXACT_READS) {
-        return setting_refuse(s, reterr, "template %s has no stricter read policy", t->source.name);
+        return setting_refuse(s, reterr,
+                              "remove this line; a current template has one read policy, by which "
+                              "each care funder reads only its own clients");
+    }
+    if (setting_is_obsolete_term(s)) {
+        return setting_refuse(
+            s, reterr, "remove this line; a funder that works alone always has its own list");
     }
     buf_init_in(&known, t->arena, ERR_TEXT_MAX);
     for (size_t i = 0; i < t->defaults.count; i++) {

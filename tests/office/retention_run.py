@@ -204,7 +204,7 @@ def deploy_all(scene):
                  parties={"council": "city", "court": "court", "office": "office"})
     scene.deploy(REGISTERS, "care-office", parties=funders | {"auditor": "auditor"}, uses=mandates,
                  terms=terms)
-    scene.deploy(CARE, "care", parties=funders | {"payer": "payer"}, exact_reads=True, terms=terms,
+    scene.deploy(CARE, "care", parties=funders | {"payer": "payer"}, terms=terms,
                  uses=registers | {"documents.care": DOCUMENTS})
     scene.deploy(RECOVERY, "care-recovery", parties=funders | {"payer": "payer"}, terms=terms,
                  uses=registers | {"care.pgb": CARE})

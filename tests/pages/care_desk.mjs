@@ -65,9 +65,9 @@ async function deploy() {
   const uses = { "registry.mandates": MANDATES, "care.office": REGISTERS };
   const contracts = {
     mandates: { name: MANDATES, parties: { council: CITY, court: COURT } },
-    "care-office": { name: REGISTERS, exact_reads: true, parties: { ...roles, auditor: AUDITOR }, uses: { "registry.mandates": MANDATES } },
-    documents: { name: DOCUMENTS, exact_reads: true, parties: { council: CITY, court: COURT, office: OFFICE }, uses },
-    care: { name: CARE, exact_reads: true, parties: { ...roles, payer: PAYER }, terms: { carer_weeks: 14 }, uses: { ...uses, "documents.care": DOCUMENTS } },
+    "care-office": { name: REGISTERS, parties: { ...roles, auditor: AUDITOR }, uses: { "registry.mandates": MANDATES } },
+    documents: { name: DOCUMENTS, parties: { council: CITY, court: COURT, office: OFFICE }, uses },
+    care: { name: CARE, parties: { ...roles, payer: PAYER }, terms: { carer_weeks: 14 }, uses: { ...uses, "documents.care": DOCUMENTS } },
   };
   for (const [template, settings] of Object.entries(contracts)) {
     const file = stage.scratch(`${template}.yaml`, JSON.stringify({ effective: dayOf(-12), ...settings }));

@@ -30,9 +30,8 @@ FUNDERS = [given("funder", [OWN]), given("funder", [OTHER]),
 
 
 def for_several_funders(name: str, folder: str) -> Path:
-    """With separate lists of doubts, and recoveries that are tied to claims."""
+    """With recoveries that are tied to claims."""
     text = (ROOT / "contracts" / f"{name}.rules").read_text()
-    text = text.replace("separate_doubts: bool = false", "separate_doubts: bool = true")
     path = Path(folder, f"{name}.rules")
     path.write_text(re.sub(r"(?m)^( *)//\+ ", r"\1", text))
     return path

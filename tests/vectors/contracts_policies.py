@@ -5,9 +5,9 @@ those in data/equivalent_conditions.tsv. Since a running sum reveals its steps, 
 `allow` opens must be in data/opened_sums.tsv.
 
 A policy is deployed with its tests, and `proposal show` calls it custom unless it is the delivered
-one byte for byte. So further tests of a released policy are in data/policy_tests/NAME.access.test
-or NAME.exact.test. Move them into the policy with the contract's next version, if it then still
-fits into one deployment with its contract; that of `care` does not.
+one byte for byte. So further tests of a released policy are in data/policy_tests/NAME.access.test.
+Move them into the policy with the contract's next version, if it then still fits into
+one deployment with its contract; that of `care` does not.
 
 usage: contracts_policies.py CONCORDAT"""
 import re
@@ -89,38 +89,18 @@ def further_tests(path):
     return "\n" + read(further) if further.exists() else ""
 
 
-def render_exact(path):
-    """The contract and its policy with the setting `exact_reads`, and the tests of NAME.exact."""
-    with tempfile.TemporaryDirectory() as folder:
-        settings, contract = Path(folder, "settings.yaml"), Path(folder, "own.rules")
-        settings.write_text("name: own\nexact_reads: true\n", encoding="utf-8")
-        done = subprocess.run([sys.argv[1], "contract", "new", path.stem, "--settings", settings,
-                               "--out", contract, "--offline"],
-                              capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
-        tests = read(path)[read(path).index('\ntest "'):] + further_tests(path)
-        return read(contract), read(contract.with_suffix(".access")) + tests
-
-
 def untested_conjuncts(path):
-    """Those that no test needs, neither of the policy itself nor of its form with exact reads."""
-    forms = [(read(path.with_suffix(".rules")), read(path) + further_tests(path))]
-    if path.with_suffix(".exact").exists():
-        forms.append(render_exact(path.with_suffix(".exact")))
+    """Those that no test needs."""
+    contract, policy = read(path.with_suffix(".rules")), read(path) + further_tests(path)
+    done = run_tests(contract, policy)
+    assert done.returncode == 0, f"{path.name}: {done.stderr}"
     found, needed = set(), set()
-    for contract, policy in forms:
-        done = run_tests(contract, policy)
-        assert done.returncode == 0, f"{path.name}: {done.stderr}"
-        mutants = [mutant for mutant in weakened(policy) if mutant[0] not in needed]
-        survivors = set()
-        for reader, mutant in mutants:
-            done = run_tests(contract, mutant)
-            if done.returncode == 0:
-                survivors.add(reader)
-            else:
-                assert IS_NEEDED.search(done.stderr), f"{path.name}: {reader}: {done.stderr}"
-        found |= {reader for reader, _ in mutants}
-        needed |= {reader for reader, _ in mutants} - survivors
+    for reader, mutant in weakened(policy):
+        done = run_tests(contract, mutant)
+        found.add(reader)
+        if done.returncode != 0:
+            assert IS_NEEDED.search(done.stderr), f"{path.name}: {reader}: {done.stderr}"
+            needed.add(reader)
     return found - needed
 
 
@@ -164,8 +144,7 @@ def check_page_warns(page: Path, sums: list[str]) -> None:
 
 
 def check_sums() -> None:
-    policies = [*CONTRACTS.glob("*.access"), *CONTRACTS.glob("*.exact")]
-    opened = {(path.stem, name) for path in policies
+    opened = {(path.stem, name) for path in CONTRACTS.glob("*.access")
               for name in opened_by(read(path)) & running_sums(read(path.with_suffix(".rules")))}
     rows = [row.split("\t") for row in read(OPENED_SUMS).splitlines() if not row.startswith("#")]
     reviewed = {(contract, name) for contracts, names, _steps in rows

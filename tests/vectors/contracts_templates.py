@@ -131,7 +131,7 @@ def same_results(path):
     text = read("out.rules")
     for output in text, read("out.access"):
         assert not re.search(r'(?m)^test "| from (registry|care|solar|documents)\.\w+$', output)
-    assert re.search(r"(?m)^access [13] for version 1$", read("out.access"))
+    assert re.search(r"(?m)^access [123] for version 1$", read("out.access"))
     # Results contain the version and line numbers.
     padding = "\n" * text[:text.index("rules 1\n")].count("\n")
     first = re.sub(r"version \d+ (effective \S+)( replaces \d+)?", r"version 1 \1", source, count=1)
@@ -345,10 +345,16 @@ def laws_of_care():
 
 
 def exact_care():
-    """Under exact reads, a claim must not name the other funder, who would then read it."""
+    """Settings of earlier releases say what to remove, and still render their templates."""
+    for template, setting in (("care", {"exact_reads": True}),
+                              ("care-office", {"terms": {"separate_doubts": True}})):
+        refused("remove this line", template, {"name": "a", **setting})
     for exact in True, False:
-        new("care", {"name": "a", "exact_reads": exact})
+        new(ROOT / "contracts/released/0.6/care.rules", {"name": "a", "exact_reads": exact})
         assert f"define exact_reads(): bool = {str(exact).lower()}\n" in read("out.rules")
+    write("own.exact", 'only "Nobody" on table item\n')
+    refused("move these statements into its .access file", write("own.rules", SMALL), {"name": "a"})
+    Path("own.exact").unlink()
 
 
 def omitted_role():

@@ -135,7 +135,6 @@ static err put_heading(struct writer *w, const char *name)
                "zone: %s\neffective: %s\n"
                "# The rules of a new release apply from this day, so that they reach open claims "
                "and\n# earlier months.\nupgrade_from: %s\nlaws: [%s]\n"
-               "# Each funder reads only its own clients, unless you write `exact_reads: false`.\n"
                "\ncontracts:\n",
                quoted(w, arena_text(&r->arena, contract_zone_name(care))), first_day,
                setting_day(earliest_day(r), &r->arena), laws_of(w, care));
@@ -189,7 +188,8 @@ static err put_terms(struct writer *w)
             template_header_read(reply->text, &r->arena, &header) && !header.edited;
         for (size_t k = 0; has_settings && k < header.settings.count; k++) {
             const struct template_setting *s = &header.settings.list[k];
-            if (s->kind == SETTING_TERM && strcmp(s->name, "laws") != 0) {
+            if (s->kind == SETTING_TERM && strcmp(s->name, "laws") != 0 &&
+                !setting_is_obsolete_term(s)) {
                 terms.list[terms.count++] = *s;
             }
         }

@@ -150,7 +150,7 @@ static err read_list(struct parser *p, read_part *read, void *target)
                : refuse(p, "expected a value, or a list such as [a, b]");
 }
 
-enum form { FORM_TEXT, FORM_NAME, FORM_DAY, FORM_BOOL, FORM_PARTY, FORM_INSTITUTION };
+enum form { FORM_TEXT, FORM_NAME, FORM_DAY, FORM_PARTY, FORM_INSTITUTION };
 
 static err check(struct parser *p, enum form form, const char *text)
 {
@@ -166,9 +166,6 @@ static err check(struct parser *p, enum form form, const char *text)
         break;
     case FORM_DAY:
         expected = rules_day_parse(view, &day) ? NULL : "a date; write YYYY-MM-DD";
-        break;
-    case FORM_BOOL:
-        expected = strcmp(text, "true") == 0 || strcmp(text, "false") == 0 ? NULL : "true or false";
         break;
     case FORM_PARTY:
         expected = name_party_valid(view) && !name_party_reserved(view)
@@ -412,7 +409,6 @@ static err read_key(struct parser *p, const char *key, void *target)
         {"zone", FORM_TEXT, &f->zone},
         {"effective", FORM_DAY, &f->effective},
         {"upgrade_from", FORM_DAY, &f->upgrade_from},
-        {"exact_reads", FORM_BOOL, &f->exact_reads},
         {"institution", FORM_INSTITUTION, &f->institution},
         {"board", FORM_PARTY, &f->board},
         {"checker", FORM_PARTY, &f->checker},
@@ -431,6 +427,9 @@ static err read_key(struct parser *p, const char *key, void *target)
         if (strcmp(MAPPINGS[i].key, key) == 0) {
             return read_mapping(p, MAPPINGS[i].read, NULL);
         }
+    }
+    if (strcmp(key, "exact_reads") == 0) {
+        return refuse(p, "remove the line `exact_reads`; each funder reads only its own clients");
     }
     if (strcmp(key, "laws") == 0) {
         return read_list(p, read_law, target);

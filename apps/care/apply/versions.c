@@ -11,7 +11,10 @@
 
 #define CHILDHOOD_YEARS "18" /* a parent's mandate must be able to last that long */
 
-enum { HOLDS_CUSTODIANS_MAX = 7 };
+enum {
+    HOLDS_CUSTODIANS_MAX = 7,
+    CARE_VERSION_MIN = 6, /* the first of the template `care` that reads the table `own_doubt` */
+};
 
 struct planner {
     struct run *run;
@@ -65,10 +68,6 @@ static err put_defaults_of_new(struct planner *p, enum care_contract contract)
     TRY(put(p, SETTING_EFFECTIVE, "", f->effective));
     TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_CARE].used_as, f->contracts[CONTRACT_CARE]));
     TRY(put(p, SETTING_USES, HOLDS_CONTRACT, HOLDS_CONTRACT));
-    if (f->funders->next != NULL) {
-        /* In one shared list, a funder would learn of the others' doubts from its rejections. */
-        TRY(put_term_unless_stated(p, "separate_doubts", "true"));
-    }
     return put_term_unless_stated(p, "longest_years", CHILDHOOD_YEARS);
 }
 
@@ -76,12 +75,10 @@ static err put_settings(struct planner *p, enum care_contract contract)
 {
     const struct run *r = p->run;
     const struct scheme_file *f = r->file;
-    const char *exact = "true";
     p->in.settings = f->terms[contract];
     TRY(put(p, SETTING_NAME, "", p->name));
     TRY(put(p, SETTING_TITLE, "", stated_title(f, contract)));
     TRY(put(p, SETTING_ZONE, "", f->zone));
-    TRY(put(p, SETTING_EXACT_READS, "", f->exact_reads != NULL ? f->exact_reads : exact));
     TRY(put(p, SETTING_TERM, "laws", f->laws));
     for (size_t i = 0; i < CARE_ROLES; i++) {
         TRY(put(p, SETTING_PARTY, CARE_ROLE_NAMES[i],
@@ -350,6 +347,31 @@ static err include_holds(struct planner *p, const char *first_day, bool *ret_inc
     return put(p, SETTING_USES, HOLDS_CONTRACT, found.ignores_holds ? HOLDS_CONTRACT : NULL);
 }
 
+/* The registers' next version would record doubts that such a version of the care contract ignores,
+ * so that it would pay doubtful days. */
+static err require_old_days_replaced(struct planner *p, const char *first_day)
+{
+    const struct version_history *h = &p->deployed->history;
+    const int32_t earliest = version_next_date(h, INT32_MIN);
+    int32_t replaced_from = INT32_MAX;
+    (void)rules_day_parse(bytes_text(first_day), &replaced_from);
+    for (int32_t day = earliest; day < replaced_from; day = version_next_date(h, day)) {
+        struct get_contract_reply *reply = NULL;
+        struct template_header header;
+        TRY(read_header(p, version_in_force(h, h->count, day)->number, &reply, &header));
+        if (strcmp(header.name, CARE_TEMPLATES[CONTRACT_CARE].name) == 0 &&
+            header.version < CARE_VERSION_MIN) {
+            return err_fail(
+                &p->run->session->why, ERR_INVALID,
+                "days before %s would keep version %lld of the template, which ignores "
+                "a funder's own doubtful periods; write `upgrade_from: %s`, and give no "
+                "--effective",
+                first_day, (long long)header.version, setting_day(earliest, &p->run->arena));
+        }
+    }
+    return err_ok();
+}
+
 static err plan_upgrade(struct planner *p)
 {
     struct run *r = p->run;
@@ -370,6 +392,7 @@ static err plan_upgrade(struct planner *p)
                         p->in.from.source.name);
     }
     TRY(choose_first_day(p, &day));
+    TRY(require_old_days_replaced(p, day));
     TRY(include_holds(p, day, &is_connected));
     TRY(plan_changes(p, day, latest->text));
     return is_connected ? err_ok() : connect_holds(p, p->end != end, latest->text);

@@ -8,7 +8,6 @@ title: A
 zone: UTC
 effective: 2026-01-01
 upgrade_from: 2026-01-01
-exact_reads: true
 laws: [Wlz, SGB XI]
 payer: p
 board: b

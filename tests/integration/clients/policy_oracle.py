@@ -28,8 +28,6 @@ COUNCIL, NO = "ledger.ville ledger.energie ledger.social", "OTHERS_DATA"
 INDEXED, SCANNING = NODES = ("ville", "energie")
 IMPORTED = ["mandates", "documents", "care-office"]
 GRANTS = {("care", "filing"), ("tax", "owed")}
-# Inferred rights cover these rules, unless `exact_reads` removes them.
-REDUNDANT = {"care-recovery 13.3"}
 THREADS = 6
 EXTRA_ROUNDS_MAX = 60  # for contracts with a rule that has not decided a read yet
 
@@ -61,7 +59,7 @@ class Contract(Source):
                 self.inferred[name].add(right["party"])
         self.deciders = collections.defaultdict(set)
         self.records, self.postings, self.listed = [], {}, {}
-        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules} - REDUNDANT
+        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules}
         self.decided = set()
 
     def item(self, kind, name, values):
@@ -281,7 +279,10 @@ def sign_in(d, contracts, home, strict, channels):
 
 
 def install_policy(d, c, roles):
-    """First notes which header parties read whole decisions without it."""
+    """First notes which header parties read whole decisions without its `allow` statements."""
+    if removals := re.findall(r"(?m)^only .*\n(?:  .*\n)+", c.policy):
+        d.do(COUNCIL, "ledger", "policy_set", dict(
+            contract=c.name, version=2, policy="access 2 for version 2\n" + "".join(removals)))
     for party in c.header.values() if c.events else ():
         for entry in patiently(roles[party].readers[1], "Ledger/Watch", **c.watch(0)):
             if entry.party:

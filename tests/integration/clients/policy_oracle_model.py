@@ -125,6 +125,7 @@ def care_office(w, _t, h):
            anyone(lambda x, who: f.serves(who, f.successor(f.employer(x.by)))))
     yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION}", EVERYBODY
+    yield "table doubt", anyone(lambda x, who: who in f.roles and not hasattr(x, "by"))
 
 
 def care_recovery(w, t, h):
@@ -147,8 +148,9 @@ def care_recovery(w, t, h):
         funder = getattr(t["free"][x.ref, ], "funder", None)
         return f.serves(who, f.successor(funder)) if funder else f.serves_a_role(x, who)
 
-    def takes_over(former):
-        return anyone(lambda x, who: f.works_alone(former(x)) and f.succeeds(who, former(x)))
+    def by_role_or_name(row):
+        return (to(lambda x: getattr(h, row(x).role)),
+                to(lambda x: not hasattr(row(x), "role") and f.successor(row(x).funder)))
 
     officers = (anyone(f.serves_all),
                 anyone(lambda x, who: f.serves(who, funder_of_recovery(t["recovery"][x.ref, ]))))
@@ -165,13 +167,17 @@ def care_recovery(w, t, h):
            *officers)
     yield "table creditor revision", *officers
     yield "table free overdrawn", anyone(f.serves_all), anyone(checks_allowance)
-    yield ("table penalty penalty_charged delay, emit no_penalty",
-           takes_over(lambda x: t["penalty"][x.ref, ].funder))
     yield "table free overdrawn", anyone(lambda x, who: f.succeeds(who, t["free"][x.ref, ].funder))
-    yield "table recovery", takes_over(lambda x: x.why == "free_amount" and x.by)
     yield "table charge advance", *f.readers_of_dues()
     yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION} forgotten", EVERYBODY
+    yield "table overdrawn recovery undecided, account payable", to(h.payer)
+    yield ("table penalty penalty_charged delay, emit no_penalty",
+           *by_role_or_name(lambda x: t["penalty"][x.ref, ]),
+           anyone(lambda x, who: who in f.roles
+                  and not hasattr(t["penalty"].get((x.ref, )), "funder")))
+    yield "table free overdrawn", *by_role_or_name(lambda x: t["overdrawn"][x.holder, x.ref])
+    yield "table recovery", to(lambda x: x.why == "free_amount" and f.successor(x.by))
 
 
 def ballot(_w, _t, _h):
@@ -209,6 +215,9 @@ def care(w, t, h):
         return (holder(budget_id), to(lambda x: funds(h.office, budget_id(x)) and h.office),
                 to(lambda x: funds(h.city, budget_id(x)) and h.city), further_funder(budget_id),
                 anyone(f.serves_all), officers(budget_id))
+
+    def granter(role):
+        return to(lambda x: ((x.id, ) not in t["budget"] or funds(role, x.id)) and role)
 
     def is_asked_to_take(x, who):
         return any((x.id, ) in t[table] and f.serves(who, funder(t[table][x.id, ].budget))
@@ -263,10 +272,10 @@ def care(w, t, h):
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
     yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",
            to(lambda x: x.who, w.mandated))
-    yield "account expense", to(h.office), to(h.city)
     yield "table payout", EVERYBODY
     yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION} forgotten", EVERYBODY
+    yield "table budget awarded, argument grant amend", *map(granter, f.roles)
 
 
 def certificates(_w, t, h):
@@ -340,8 +349,16 @@ def documents(w, t, h):
     def approves(x, who):
         document = t["document"][x.id, x.no]
         asked = in_charge(document.funder) if hasattr(document, "funder") else h.office
-        return is_entitled(who) and document.type == "agreement" and (
+        return document.type == "agreement" and (
             manages(who, x.id) if (x.id, ) in t["agreement"] else who == asked)
+
+    def lifter(role):
+        def may_lift(hold):
+            is_former = hold.by not in (h.council, h.court, h.office)
+            return hold.by == role or is_former and (
+                not is_entitled(hold.by) or in_charge(hold.by) == role)
+
+        return to(lambda x: (x.who, x.by) in t["legal_hold"] and may_lift(x) and role)
 
     def issuer_of_agreement(x):
         document = t["document"][x.id, x.no]
@@ -356,8 +373,9 @@ def documents(w, t, h):
     yield "table agreement earlier correction", to(lambda x: x.holder, w.mandated)
     yield "table approval", to(lambda x: t["agreement"][x.id, ].holder, w.mandated)
     yield ("table agreement earlier correction approval",
+           to(lambda x: manages(h.office, x.id) and h.office),
            anyone(lambda x, who: is_funder(who) and manages(who, x.id)))
-    yield "table document act", anyone(approves)
+    yield "table document act", anyone(lambda x, who: is_entitled(who) and approves(x, who))
     yield "table document act", to(issuer_of_agreement, w.mandated)
     yield "table document", to(caregiver_on_paper)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
@@ -365,6 +383,8 @@ def documents(w, t, h):
     yield "emit changed expired", to(lambda x: x.issuer)
     yield "table legal_hold", anyone(lambda x, who: is_funder(who) and who == in_charge(x.by))
     yield f"table {RETENTION}", EVERYBODY
+    yield "table document act", to(lambda x: approves(x, h.office) and h.office), to(h.court)
+    yield "table legal_hold", *map(lifter, (h.council, h.court, h.office))
 
 
 def local(_w, t, h):

@@ -31,7 +31,7 @@ CONTRACTS = {
                               "uses": {"registry.mandates": MANDATES}}, [CITY, COURT]),
     REGISTERS: ("care-office", {"parties": FUNDERS | {"auditor": AUDITOR},
                                 "uses": {"registry.mandates": MANDATES}}, [OFFICE, CITY]),
-    CARE: ("care", {"parties": FUNDERS | {"payer": PAYER}, "exact_reads": True,
+    CARE: ("care", {"parties": FUNDERS | {"payer": PAYER},
                     "uses": USES | {"documents.care": DOCUMENTS}}, [OFFICE, CITY]),
     RECOVERY: ("care-recovery", {"parties": FUNDERS | {"payer": PAYER},
                                  "uses": USES | {"care.pgb": CARE}}, [OFFICE, CITY]),

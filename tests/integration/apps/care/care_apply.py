@@ -56,6 +56,7 @@ def mistakes_are_named(bench, scheme):
             ("payer:", "payor:", "line 11: unknown key 'payor'"),
             ("24 EUR/h", "24,50 EUR/h", "'24' is not a rate"),
             ("  Wlz:", "  WLZ:", "'WLZ' is not one of the laws"),
+            ("payer:", "exact_reads: true\npayer:", "line 11: remove the line `exact_reads`"),
             ("carer_weeks", "carer_week", "terms.carer_week: unknown"),
             ("officer2", "officer1", "'example.officer1' is already set"),
             ("funders:", "funders:\n  example.other:", "board: is required")):
@@ -161,11 +162,14 @@ def a_second_funder_joins(bench, scheme):
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
     scheme.write()
     done = bench.run("care", "apply", scheme.file, "--json", profile=ours)
-    equal(len(steps(json.loads(done.stdout), "proposed")), 2, "a court changes two contracts")
+    equal(len(steps(json.loads(done.stdout), "proposed")), 3,
+          "a court changes two contracts, and the funder gets a role in the register")
     check("parties: {" not in done.stderr, "a funder that stays is not told to give up its roles")
     equal(steps(scheme.apply(profile=ours), "proposed"), [], "what is open is not proposed again")
     for proposal in bench.lines("proposal", "list"):
         bench.run("proposal", "vote", str(proposal["number"]), "yes", profile=theirs)
+    harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
+                     lambda proposals: not proposals, 60)
     request = os.path.join(scheme.folder, "court.request")
     scheme.apply("--out", request, party=north)
     court = scheme.profile("town.court")
@@ -221,9 +225,13 @@ def an_earlier_scheme_is_upgraded(bench):
     bench.run("care", "new", "old", "--from", old.care, "--out", old.file)
     write(old, "old.yaml", read(old.file).decode().replace(
         "\nfunders:\n", "\nfunders:\n  old.third:\n    officers: {old.t1: 2099-12-31}\n"))
+    partial = write(old, "partial.yaml", re.sub("upgrade_from: .*", "", read(old.file).decode()))
+    check("write `upgrade_from: 2024-01-01`" in bench.run("care", "apply", partial, code=2).stderr,
+          "no day keeps a version that would ignore a funder's own doubts")
     request = os.path.join(old.folder, "upgrade.request")
     result = bench.json("care", "apply", old.file, "--out", request)
-    equal(sum(step.endswith(" from 2024-01-01") for step in steps(result, "written")), 5,
+    equal(sum(step.startswith("upgrade old.") and step.endswith(" from 2024-01-01")
+              for step in steps(result, "written")), 5,
           "all five contracts are upgraded from their first day")
     bench.run("submit", request)
     bench.run("care", "apply", old.file, "--out", request, profile=old.profile(office))
@@ -262,9 +270,6 @@ def one_round_creates_it(bench):
                      lambda proposals: not proposals, 60)
     equal({bench.json("proposal", "show", number)["state"] for number in numbers}, {"executed"},
           "one round of votes deploys all, even last to first")
-    registers = bench.run("contract", "get", scheme.registers).stdout
-    check("term separate_doubts: bool = true" in registers,
-          "a new scheme keeps its funders' doubts apart")
 
 
 def a_later_tax_gets_its_roles(bench, scheme):

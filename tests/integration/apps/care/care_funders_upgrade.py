@@ -75,16 +75,40 @@ def file_claims(story):
           "the release has paid, reviewed, corrected and open claims")
 
 
+def balances(story):
+    return [story.run("account", "list", f"{CARE}/{family}", "--json", party=reader)
+            for reader, family in ((OFFICER, "avail"), (OFFICER, "held"), (OFFICER, "spent"),
+                                   (PAYER, "payable"))]
+
+
+def check_refused(bench, story):
+    history, table = story.query("history", "show"), story.write("any.csv", "Client;Date;Hours\n")
+    for party, *words in ((OFFICER, "recalculate", CARE, "--reason=Any"),
+                          (CITY_OFFICER, "confirm", CARE, "--total=0 EUR"),
+                          (OFFICER, "import", "hours", CARE, table),
+                          (OFFICE, "import", "caseload", CARE, table), (OFFICE, "report", CARE)):
+        refused = bench.run("care", *words, code=1,
+                            profile=story.folder / f"as-{party}/profile.json")
+        check("care apply" in refused.stderr, f"before the upgrade, `care {words[0]}` names it")
+    equal(story.query("history", "show")["records"], history["records"], "and nothing is recorded")
+
+
 def upgrade(bench, story):
-    """Returns the settings file."""
-    refused = bench.run("care", "recalculate", CARE, code=2,
-                        profile=story.folder / f"as-{OFFICER}/profile.json")
-    check("care apply" in refused.stderr, "before the upgrade, a recalculation says how to get it")
-    before = rows(story, OFFICER, "claim")
+    """By the steps of the changelog. Returns the settings file."""
+    check_refused(bench, story)
+    before, amounts = rows(story, OFFICER, "claim"), balances(story)
     settings = story.folder / "scheme.yaml"
     story.run("care", "new", "rijnstad", "--from", CARE, "--out", settings, party=OFFICE)
     story.run("care", "apply", settings)
     equal(rows(story, OFFICER, "claim"), before, "the upgrade changes no claim")
+    for funder, cost in (OFFICE, "1200.00 EUR"), (CITY, "0.00 EUR"):
+        [own] = story.query("care", "report", CARE, party=funder)["funders"]
+        equal(own["totals"]["cost"], cost, f"{funder} is charged what its old claims have paid")
+    check(story.query("care", "report", CARE, party=PAYER)["bank"]["reconciles"],
+          "which agrees with the payer's books")
+    equal(balances(story), amounts, "no balance has changed")
+    equal(story.query("retention", "hold", DAAN, party=OFFICE)["unprotected"], [],
+          "all contracts read the register of holds, which the upgrade has deployed")
     listed = story.query("care", "recalculate", CARE, party=OFFICER)
     equal((listed["judged"], listed["changes"], listed["more_minutes"]), (3, [], []),
           "an unchanged scheme lists nothing")

@@ -47,7 +47,7 @@ def file_claims(story):
     """Returns a paid claim of 270.00 EUR with its lines, and one that a wrong rate has cut."""
     for template in TEMPLATES:
         settings = contract_settings(template).read_text(encoding="utf-8")
-        settings = re.sub(r"(?m)^(  care\.pgb|exact_reads): .*\n", "", settings)
+        settings = re.sub(r"(?m)^  care\.pgb: .*\n", "", settings)
         story.deploy(f"released/0.3/{template}", story.write(f"old-{template}.yaml", settings))
     since, before = care.month(story, -1), care.month(story, 0)
     story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind="formal", rate="6 EUR/h",

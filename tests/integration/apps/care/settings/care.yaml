@@ -1,6 +1,5 @@
 name: rijnstad.pgb
 title: Persoonsgebonden budget Rijnstad
-exact_reads: true  # each funder reads only its own clients; needs feature level 4
 effective: 2024-01-01
 zone: Europe/Amsterdam
 parties: {office: rijnstad.zorgkantoor, city: rijnstad.gemeente, payer: rijnstad.betaalkantoor}
