@@ -1,4 +1,4 @@
-"""A read policy's `only` removes inferred rights, on every way of reading."""
+"""A read policy's `only` removes inferred rights from feature level 4, on every way of reading."""
 import json
 
 import harness
@@ -77,10 +77,16 @@ def main(bench, _options):
     own = fund.submit("north", "grant", "--arg=id=1", "--arg=client=bob")
     other = fund.submit("south", "grant", "--arg=id=2", "--arg=client=ann")
     everything = {"rows", "balance", "statement", "pool", "watch", "explain"}
-    equal(fund.leaks("north", other), everything, "without `only`, a role's rights are inferred")
+    exact = write(bench, "exact.access", EXACT)
+    check("feature level 4" in bench.run("contract", "set-policy", "fund", exact, code=1).stderr,
+          "such a policy is refused at level 3")
+    fund.set_policy("access 2 for version 1\n" + EXACT.splitlines()[-1])
+    equal(fund.leaks("north", other), everything, "level 3 ignores `only`, as release 0.3 does")
 
-    bench.run("proposal", "new", "policy", "fund", write(bench, "exact.access", EXACT))
-    shown = bench.run("proposal", "show", "1", "--lang", "en").stdout
+    bench.raise_level()
+    equal(fund.leaks("north", other), set(), "level 4 enforces the stored policy")
+    bench.run("proposal", "new", "policy", "fund", exact)
+    shown = bench.run("proposal", "show", "2", "--lang", "en").stdout
     check("north no longer reads all of these" in shown and "events: grant" in shown
           and "data: table award, account pool, account left" in shown, "voters see the loss")
     equal([one["sees"] for one in bench.json("contract", "show", "fund")["rights"]],
@@ -93,7 +99,7 @@ def main(bench, _options):
           "a funder's own decision is explained")
 
     fund.set_policy("access 2 for version 1 only")
-    check("lose all inferred rights" in bench.run("proposal", "show", "2", "--lang", "en").stdout,
+    check("lose all inferred rights" in bench.run("proposal", "show", "3", "--lang", "en").stdout,
           "voters are warned of a policy that does not compile")
     equal(fund.leaks("north", other), set(), "which opens nothing")
     fund.run("north", "row", "list", "fund", "notice", code=1)
@@ -102,4 +108,4 @@ def main(bench, _options):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=3)

@@ -108,9 +108,12 @@ def without_register(t):
     equal(t.rows("ann", REGISTERS, "legal_hold"), [["ann", OFFICE]], "she reads such a hold")
     t.run(OFFICE, "retention", "lift", "ann")
     equal(t.holds(OFFICE), [("keyless", REGISTERS)], "it is lifted, and the other one is listed")
+    refused = t.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/holds.rules", code=1)
+    check("feature level 5" in refused.stderr, "the register is refused at level 4")
 
 
 def open_register(t):
+    t.bench.raise_level()
     deploy(t.bench, "holds", name=HOLDS, effective=FIRST_DAY,
            parties={"custodian_1": OFFICE, "custodian_2": CITY, "archivist_1": COURT})
     t.bench.run("contract", "deploy", write(t.bench, "desk.rules", DESK_RULES))
@@ -307,4 +310,4 @@ def main(bench, _options):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=4)

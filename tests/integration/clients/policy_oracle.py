@@ -350,9 +350,8 @@ def main(bench, args):
         clock.go(first_day + turn + 0.4 - time.time() / 86400)  # far from midnight
         today = datetime.date(1970, 1, 1) + datetime.timedelta(first_day + turn)
         world.today, strict_from = str(today), args.rounds // 3
-        if turn in (0, strict_from):
-            d.do(COUNCIL, "ledger", "setting_change",
-                 dict(name="strict_reads", value=json.dumps(turn == strict_from)))
+        if turn == strict_from:
+            d.do(COUNCIL, "ledger", "setting_change", dict(name="strict_reads", value="true"))
         for c in contracts:
             if c in chosen or c.stem in IMPORTED:
                 erasable = write(d, c, draw, today)
@@ -382,4 +381,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, seed=1, reads=3000, rounds=6, counts=False)
+    harness.main(main, strict_reads=False, seed=1, reads=3000, rounds=6, counts=False)
