@@ -63,6 +63,7 @@ class Story:
         self.facts: dict[str, Any] = {}  # added to the output of --json
         self.ending: list[str] = []  # lines that follow the roles
         self.zone_override: str | None = None
+        self.has_holds = False  # the ledger begins with the register of legal holds
         self._lab_options = lab_options
         self._zone = "UTC"
 
@@ -105,7 +106,8 @@ class Story:
         `options` go to `deploy/lab up`. With `hosts`, the other institution has no node."""
         self.step("Start a ledger of three institutions, with strict reads"
                   + (f"; only {' and '.join(hosts)} host it" if hosts else ""))
-        options = [*options, *([f"--hosts={','.join(hosts)}"] if hosts else [])]
+        options = [*options, *([f"--hosts={','.join(hosts)}"] if hosts else []),
+                   *(["--holds"] if self.has_holds else [])]
         self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart",
                  "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
@@ -163,9 +165,13 @@ class Story:
         self.step(f"Deploy the template {template} with the settings in {short_path(source)}")
         source = self.copy_settings(source, effective)
         rendered = self.folder / f"{source.stem}.rules"
-        self.run("contract", "new", ROOT / "contracts" / f"{template}.rules",
-                 "--settings", source, "--out", rendered, "--strict")
+        original = ROOT / "contracts" / f"{template}.rules"
+        reads_holds = self.has_holds and "//+holds " in original.read_text(encoding="utf-8")
+        self.run("contract", "new", original, "--settings", source, "--out", rendered, "--strict",
+                 *(["--uses=registry.holds"] if reads_holds else []))
         self.run("contract", "deploy", rendered)
+        if (roles := self.folder / f"{source.stem}-holds.rules").exists():
+            self.run("contract", "deploy", roles)
         return rendered
 
     def save_contract(self, name: str, stem: str) -> None:
@@ -268,6 +274,7 @@ def main(set_up: Callable[[Story], None], description: str | None,
     story = Story(files, folder, args.build.resolve(), args.lab_option)
     story.args = args
     story.zone_override = args.zone
+    story.has_holds = True
     for number in (signal.SIGHUP, signal.SIGTERM):  # closing the terminal stops the nodes
         signal.signal(number, signal.default_int_handler)
     keep = False
