@@ -386,13 +386,13 @@ static err export_cases(struct exporting *x, const struct given *g)
     if (funder == NULL) {
         return err_fail(&s->why, ERR_INVALID, "whose caseload is it? Give --as FUNDER");
     }
-    x->path = g->arguments[1];
+    x->path = g->arguments[0];
     x->end_path = case_files_end_path(&x->arena, x->path);
     const char *taken = access(x->path, F_OK) == 0 ? x->path : x->end_path;
     if (access(taken, F_OK) == 0) {
         return err_fail(&s->why, ERR_INVALID, "%s exists; name a new file", taken);
     }
-    TRY(scheme_load(s, g->arguments[0], &x->scheme));
+    TRY(scheme_load(s, g->contract, &x->scheme));
     TRY(numbering_read(&x->scheme.parts[SCHEME_CARE], funder, &x->arena, &x->numbering));
     TRY(recorded_read(&x->scheme, &x->recorded));
     TRY(recorded_read_left(&x->scheme, &x->recorded));
@@ -454,8 +454,8 @@ static int run(const struct given *g)
 const struct command CARE_EXPORT_CASELOAD = {
     "care export caseload",
     "CONTRACT FILE",
-    2,
-    2,
+    1,
+    1,
     "Write a funder's cases for another scheme\n\n"
     "FILE is CSV for `care import caseload`, with all budgets, and the agreements and\n"
     "representatives that run on the day of --from or later. Each budget states what it has\n"

@@ -105,7 +105,7 @@ static err read_file(struct import *m)
     struct errtext *why = &m->session.why;
     const struct bytes laws = rules_term_text(law_today(&m->scheme.parts[SCHEME_CARE]),
                                               bytes_text("laws"), m->plan.today);
-    struct case_options options = {.path = m->given->arguments[1],
+    struct case_options options = {.path = m->given->arguments[0],
                                    .laws = arena_text(&m->session.profile.arena, laws),
                                    .columns = m->options.columns.items,
                                    .constants = m->options.constants.items,
@@ -178,7 +178,7 @@ static err carry_out(struct import *m)
     bool is_taken = false;
     TRY(check_names(m, &is_taken));
     m->report = (struct import_report){.plan = &m->plan,
-                                       .contract = m->given->arguments[0],
+                                       .contract = m->given->contract,
                                        .people_path = m->files.people_path,
                                        .has_people = m->files.people.count > 0};
     m->code = EXIT_REFUSED;
@@ -206,7 +206,7 @@ static err carry_out(struct import *m)
 
 static err import(struct import *m)
 {
-    TRY(scheme_load(&m->session, m->given->arguments[0], &m->scheme));
+    TRY(scheme_load(&m->session, m->given->contract, &m->scheme));
     TRY(scheme_require_current(&m->scheme));
     TRY(choose_funder(m));
     TRY(law_ledger_day(&m->session, &m->plan.today));
@@ -239,7 +239,7 @@ static int run(const struct given *g)
     if (given_has(g, "blank")) {
         return write_blank(g);
     }
-    if (g->argument_count != 2) {
+    if (g->argument_count != 1) {
         return complain(EXIT_USAGE,
                         "care import caseload needs CONTRACT and FILE, or --blank FILE");
     }
@@ -285,7 +285,7 @@ const struct command CARE_IMPORT_CASELOAD = {
     "care import caseload",
     "CONTRACT FILE",
     0,
-    2,
+    1,
     "Import clients, budgets, agreements and representatives\n\n"
     "FILE is CSV or a workbook with one row per agreement, and Dutch, English, German or\n"
     "French headings; --blank writes an example. Client 17 becomes the party FUNDER.c17.\n"
