@@ -79,6 +79,7 @@ class Contract(Source):
             rows[key] = item.this
             if effect["kind"] == "del":
                 del rows[key]
+                item.this.is_deletion = True
             return [item]
         items = []
         for side, sign in (("from", -1), ("to", 1)):

@@ -112,10 +112,15 @@ class Funders:
 
 def care_office(w, _t, h):
     f = Funders(w, h)
+
+    def is_joint(doubt):
+        """A deletion has no fields, so a rule that asks for one fails."""
+        return not hasattr(doubt, "by") and not hasattr(doubt, "is_deletion")
+
     yield "table cap past_cap holiday seat funder funder_count, emit cap_corrected", EVERYBODY
     yield "table status doubt own_doubt", to(lambda x: x.holder, w.mandated), anyone(f.serves_all)
     yield ("table doubt", anyone(lambda x, who: f.succeeds(who, x.by)),
-           anyone(lambda x, who: f.serves(who, f.successor(x.by)) if hasattr(x, "by")
+           anyone(lambda x, who: f.serves(who, f.successor(x.by)) if not is_joint(x)
                   else f.serves_a_role(x, who)))
     yield ("table own_doubt", anyone(lambda x, who: f.succeeds(who, x.by)),
            anyone(lambda x, who: f.serves(who, f.successor(x.by))))
@@ -125,7 +130,7 @@ def care_office(w, _t, h):
            anyone(lambda x, who: f.serves(who, f.successor(f.employer(x.by)))))
     yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION}", EVERYBODY
-    yield "table doubt", anyone(lambda x, who: who in f.roles and not hasattr(x, "by"))
+    yield "table doubt", anyone(lambda x, who: who in f.roles and is_joint(x))
 
 
 def care_recovery(w, t, h):

@@ -355,11 +355,11 @@ def main(bench, _args):
     changes_are_differences(bench, scheme, today)
     a_second_funder_joins(bench, scheme)
     nothing_changes_again(bench, scheme)
-    an_earlier_scheme_is_upgraded(bench)
-    one_round_creates_it(bench)
     a_later_tax_gets_its_roles(bench, scheme)
     the_yearly_run_needs_no_upgrade(bench, scheme)
     later_funders_hold(bench, scheme)
+    an_earlier_scheme_is_upgraded(bench)
+    one_round_creates_it(bench)
 
 
 if __name__ == "__main__":

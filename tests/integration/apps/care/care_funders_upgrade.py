@@ -87,7 +87,7 @@ def check_refused(bench, story):
                           (CITY_OFFICER, "confirm", CARE, "--total=0 EUR"),
                           (OFFICER, "import", "hours", CARE, table),
                           (OFFICE, "import", "caseload", CARE, table), (OFFICE, "report", CARE)):
-        refused = bench.run("care", *words, code=1,
+        refused = bench.run("care", *map(str, words), code=1,
                             profile=story.folder / f"as-{party}/profile.json")
         check("care apply" in refused.stderr, f"before the upgrade, `care {words[0]}` names it")
     equal(story.query("history", "show")["records"], history["records"], "and nothing is recorded")
