@@ -47,13 +47,16 @@ struct run_command {
     int code;
 };
 
-/* While the nodes hold a step, it is behind their clocks. */
+/* While the nodes hold a step, it is behind their clocks. A person may read only a clock. */
 static err read_ledger_time(struct session *s, uint64_t *ret_ns)
 {
     struct clocks_reply *reply = NULL;
     struct bytes answer;
     clocks_request_encode(&(struct clocks_request){0}, &s->request);
-    TRY(session_ask(s, METHOD_CLOCKS, &answer));
+    const err e = session_ask(s, METHOD_CLOCKS, &answer);
+    if (failed(e)) {
+        return err_is(e, ERR_TIMEOUT) ? e : law_ledger_now(s, ret_ns);
+    }
     TRY(clocks_reply_decode(answer, &s->arena, &reply, &s->why));
     *ret_ns = reply->time_ns;
     return err_ok();

@@ -28,6 +28,9 @@ COUNCIL, NO = "ledger.ville ledger.energie ledger.social", "OTHERS_DATA"
 INDEXED, SCANNING = NODES = ("ville", "energie")
 IMPORTED = ["mandates", "documents", "care-office"]
 GRANTS = {("care", "filing"), ("tax", "owed")}
+# These never decide alone: `contract show --rights` counts a role's unconditional rule among its
+# rights, and a certificate that names the office also meets the rule after "documents 4.1".
+REDUNDANT = {"care-recovery 11.3", "care-recovery 14.1", "documents 4.1", "documents 13.2"}
 THREADS = 6
 EXTRA_ROUNDS_MAX = 60  # for contracts with a rule that has not decided a read yet
 
@@ -59,7 +62,7 @@ class Contract(Source):
                 self.inferred[name].add(right["party"])
         self.deciders = collections.defaultdict(set)
         self.records, self.postings, self.listed = [], {}, {}
-        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules}
+        self.needed = {r.name + " by mandate" * bool(r.represents) for r in self.rules} - REDUNDANT
         self.decided = set()
 
     def item(self, kind, name, values):

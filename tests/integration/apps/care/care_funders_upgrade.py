@@ -76,9 +76,10 @@ def file_claims(story):
 
 
 def balances(story):
-    return [story.run("account", "list", f"{CARE}/{family}", "--json", party=reader)
-            for reader, family in ((OFFICER, "avail"), (OFFICER, "held"), (OFFICER, "spent"),
-                                   (PAYER, "payable"))]
+    families = (OFFICER, "avail"), (OFFICER, "held"), (OFFICER, "spent"), (PAYER, "payable")
+    lines = "".join(story.run("account", "list", f"{CARE}/{family}", "--json", party=reader)
+                    for reader, family in families).splitlines()
+    return {one["account"]: one["amount"] for one in map(json.loads, lines)}
 
 
 def check_refused(bench, story):
