@@ -106,6 +106,7 @@ class Decade:
                  f"{f'M{n};2026-01-15' if n % 10 else ';'};;AT{n:031}" for n in self.households]
         (manager.home / "members.csv").write_text("\n".join(rows), "utf-8")
         manager.run("community", "import", "members", ENERGY, "members.csv")
+        manager.run("directory", "store", ENERGY, "members.csv")
 
     def write_readings(self, month: datetime.date) -> dict[int, int]:
         """Returns each household's invoice in cents."""
@@ -136,7 +137,7 @@ class Decade:
         """One debit comes back each month."""
         due = business_day(self.town.today + datetime.timedelta(15))
         with self.step("export the bank files"):
-            [report] = self.manager.lines("bank", "export", ENERGY, "--people=members.csv", "--due",
+            [report] = self.manager.lines("bank", "export", ENERGY, "--due",
                                           due, "--out=bank", codes=(0, 1))
         orders = [order for batch in report["batches"]
                   for order in self.bank.take(self.manager.home / batch["file"])]
@@ -156,8 +157,7 @@ class Decade:
     def book(self) -> None:
         self.bank.write(str(self.manager.home / "statement.xml"))
         with self.step("book the statement"):
-            [report] = self.manager.lines("bank", "import", ENERGY, "statement.xml",
-                                          "--people=members.csv")
+            [report] = self.manager.lines("bank", "import", ENERGY, "statement.xml")
         expect("the ledger's balance", report["ledger"]["balance"], report["bank"]["balance"])
 
     # ---- care and currency ----
@@ -227,7 +227,7 @@ def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
     """Returns the young ledger and the old one."""
     sys.path.append(os.path.join(harness.ROOT, "tests", "office"))
     towns, cases = map(importlib.import_module, ("town", "retention.cases"))
-    settings = argparse.Namespace(verbose=False, prune=False, level=args.level, keep=args.keep)
+    settings = argparse.Namespace(verbose=False, prune=False, keep=args.keep)
     with contextlib.ExitStack() as running:
         def grow(years: int) -> Decade:
             town = towns.founded(datetime.date(FIRST_YEAR, 1, 1), settings, args.build)

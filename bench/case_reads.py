@@ -40,7 +40,6 @@ def measure(bench: Any, cases: int) -> Iterator[dict[str, object]]:
 
 def suite_cases(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
     bench = harness.Bench(args.build, os.path.join(outer.folder, "cases"))
-    bench.level = max(args.level, 3)
     try:
         yield from measure(bench, args.cases)
     finally:

@@ -61,7 +61,7 @@ def workload(city: City) -> Iterator[Step]:
         records = city.head().size - size
         cost = measure.cost_figures(before, measure.Cost(city.bench), records)
         elections, disk = term(city) - first_term, [n >> 20 for n in measure.disk_bytes(city.bench)]
-        return {"scale": city.args.scale, "level": city.bench.level,
+        return {"scale": city.args.scale,
                 **dataclasses.asdict(city.size), "records": records, **cost, "elections": elections,
                 "disk_mb": disk, "summary": f"{elections} elections, {max(disk)} MB on disk"}
 
@@ -221,8 +221,7 @@ def pruning(city: City) -> Iterator[Step]:
                          "summary": f"{pruned:,} of {size:,} records, {before} to {after} MB, "
                                     f"{figure['elections']} elections"}
 
-    if bench.level >= 4:
-        yield PRUNING, prune
+    yield PRUNING, prune
 
 
 def compare_lists(figure: Figure, quiet: Figure, most: float) -> None:
@@ -250,7 +249,6 @@ def attempt(city: City, name: str, step: Callable[[], Figure], done: dict[str, F
 
 def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
     bench = harness.Bench(args.build, os.path.join(outer.folder, "city"))
-    bench.level = max(args.level, 3)
     os.mkdir(bench.folder)
     # Later suites must not inherit the clock. In one session, the threads' priorities take effect.
     with mock.patch.dict(os.environ, CONCORDAT_LAB_ONE_SESSION="1"):

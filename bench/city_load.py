@@ -125,7 +125,7 @@ class City:
         contract, organiser = f"solar.q{n}", f"pmo.q{n}"
         self.town.register("ville", organiser)
         for name in ("solar.access", "solar.rules"):
-            text = (ROOT / "contracts" / name).read_text(encoding="utf-8")
+            text = (ROOT / "contracts/released/0.6" / name).read_text(encoding="utf-8")
             Path(self.bench.folder, name).write_text(
                 text.replace("roquefort", f"q{n}").replace("enedis", "grid.city"), encoding="utf-8")
         self.bench.run("contract", "deploy", f"{self.bench.folder}/solar.rules")

@@ -111,7 +111,6 @@ class Communities:
 def measured(folder: str, build: str, args: argparse.Namespace,
              label: str = "") -> Generator[Figure, None, dict[str, Figure]]:
     bench = harness.Bench(build, folder)
-    bench.level = min(max(args.level, 4), bench.level)  # an earlier release has no higher one
     figures: dict[str, Figure] = {}
     os.mkdir(bench.folder)
     try:

@@ -99,7 +99,6 @@ def measured(folder: str, build: str, args: argparse.Namespace, readings: Readin
              variant: str) -> tuple[Figure, object]:
     """In a lab of its own, whose state holds nothing else. Also returns the monthly sums."""
     bench = harness.Bench(build, os.path.join(folder, f"import-{variant}"))
-    bench.level = min(args.level, bench.level)  # an earlier release has no higher one
     try:
         bench.up(args.nodes, max(args.election_ms, 3000))
         set_up(bench, readings.meters, variant)

@@ -99,7 +99,7 @@ class Operation:
         self.month = f"{first:%Y-%m}"
         self.readings = len(starts) * (args.members + args.producers)
         bench.run("community", "new", "lyon", f"--dir={self.home}", "--country=FR",
-                  "--template=community", "--seller=producers", f"--effective={first}",
+                  "--seller=producers", f"--effective={first}",
                   "--fee=0.005", "--monthly-fee=0", "--surplus-price=0", "--json")
         bench.run("party", "add", MANAGER, f"--key={self.home}/{MANAGER}.key.pub",
                   "--as=ville.officer")
@@ -182,7 +182,6 @@ def side_by_side(folder: str, args: argparse.Namespace,
     runs: list[tuple[Figure, Results]] = []
     for what, build in builds.items():
         bench = harness.Bench(build, os.path.join(folder, f"{work.__name__}{len(runs)}"))
-        bench.level = min(args.level, bench.level)  # an earlier release has no higher one
         try:
             bench.up(args.nodes, max(args.election_ms, 3000), options=["--directory"])
             runs.append(work(Operation(bench, args)))

@@ -20,7 +20,6 @@ class Ledger:
     def __init__(self, args, folder, interval_ms):
         self.signs = interval_ms == SHIPPED_MS
         self.bench = harness.Bench(args.build, os.path.join(folder, f"heads-{interval_ms}"))
-        self.bench.level = args.level
         self.bench.up(args.nodes, args.election_ms, ["--head-interval-ms", str(interval_ms)])
         self.transfers = Transfers(self.bench, args)
         self.rates = {name: [] for name, _ in LOADS}

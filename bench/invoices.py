@@ -82,7 +82,8 @@ def month(bench: Any, members: int) -> dict[str, Any]:
                                       MANAGER, "--unit=Wh", "--stamped=start",
                                       *(f"--column={name}={name}" for name in COLUMNS)],
         "community close": [CONTRACT, "2026-07"],
-        "bill": [CONTRACT, "2026-07", "--people=members.csv", "--out=bills", "--strict"],
+        "directory store": [CONTRACT, "members.csv"],
+        "invoice write": [CONTRACT, "2026-07", "--out=bills", "--strict"],
     }.items()}
     seconds = time.monotonic() - began
     measure.level(bench)
@@ -102,7 +103,6 @@ def suite_invoices(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, o
     figures = []
     for members in args.invoices // 10, args.invoices:
         bench = harness.Bench(args.build, os.path.join(outer.folder, f"invoices{members}"))
-        bench.level = max(args.level, 3)
         try:
             figures.append(month(bench, members))
         finally:

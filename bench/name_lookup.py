@@ -49,7 +49,6 @@ def measure(bench: Any) -> Iterator[dict[str, object]]:
 
 def suite_directory(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
     bench = harness.Bench(args.build, os.path.join(outer.folder, "directory"))
-    bench.level = max(args.level, 3)
     try:
         yield from measure(bench)
     finally:

@@ -79,7 +79,7 @@ class Clerk:
 
 def suite_search(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
     bench = harness.Bench(args.build, f"{outer.folder}/search")
-    bench.level, bench.strict_reads = max(args.level, 3), True
+    bench.strict_reads = True
     texts: dict[str, Callable[[Bill], str]] = {
         "number": lambda bill: bill.id,
         "name": lambda bill: f"{name_of(bill).split()[1].upper()} zoe"}

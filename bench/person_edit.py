@@ -88,7 +88,6 @@ def suite_edit(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, objec
     from directory_office import Office
     from gateways import Gateway  # type: ignore[import]
     bench = harness.Bench(args.build, os.path.join(outer.folder, "edit"))
-    bench.level = max(args.level, 3)
     try:
         bench.strict_reads = True
         bench.up(3, 3000, options=["--directory", "--gateways", "--no-pages"])

@@ -150,7 +150,7 @@ static void open_contract(struct law_host *h, const char *root, const char *path
 static void bench_solar(const char *root, bool json)
 {
     struct law_host h;
-    open_contract(&h, root, "contracts/solar.rules");
+    open_contract(&h, root, "contracts/released/0.6/solar.rules");
     char *line = law_host_solar(&h);
     struct figure f = measure(&h, "solar", bytes_text(line));
     show(&f, json);

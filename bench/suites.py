@@ -10,7 +10,6 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-import community_data as community
 import harness
 from facts import ROOT, Trouble
 from measure import CONTRACT, Cost, Load, check_accounts, check_state, cost_figures, disk_bytes
@@ -219,39 +218,6 @@ def disk_mb_at_rest(bench):
     return sizes
 
 
-def suite_import(bench, args):
-    path = os.path.join(bench.folder, "readings.csv")
-    names = community.points_of(args.members, args.producers)
-    community.generate(path, args.days, names=names)
-    bench.run("contract", "deploy", harness.contract_for(bench.folder))
-    community.admit_all(bench, bench.folder, names)
-    slots = args.days * 96
-    readings = sum(len(values) for _, values in community.read_wide(path))
-    command = community.import_command(bench, path, names=names)
-    check_state(bench)
-    term = bench.facts()["term"]
-    before, began = Cost(bench), time.time()
-    done = subprocess.run(command, capture_output=True, text=True)
-    seconds, after = time.time() - began, Cost(bench)
-    if done.returncode != 0:
-        raise Trouble(f"the import failed: {done.stderr[-2000:]}")
-    report = json.loads(done.stdout.splitlines()[-1])
-    if report["accepted"] != slots or report["rejected"] != 0:
-        raise Trouble(f"{slots} slots were sent; the ledger says {report}")
-    check_state(bench)
-    recorded = len(bench.lines("row", "list", community.CONTRACT, "interval", "--node", bench.nodes[0],
-                               profile=bench.officer()))
-    if recorded != slots:
-        raise Trouble(f"{recorded} slots are recorded instead of {slots}")
-    figure = {"figure": "import", "days": args.days, "readings": readings, "unit": "readings/s",
-              "rate_per_s": round(readings / seconds, 1), "events": slots,
-              "events_per_s": round(slots / seconds, 1), "seconds": round(seconds, 2),
-              "elections": bench.facts()["term"] - term, "disk_mb": disk_mb_at_rest(bench)}
-    figure.update(cost_figures(before, after, slots))
-    figure["checked"] = "counts, rows, equal digests, trial balance zero"
-    yield figure
-
-
 def suite_rules(bench, args):
     del bench
     done = subprocess.run([os.path.join(args.build, "bench", "rules"), "--json", args.texts],
@@ -432,6 +398,6 @@ def suite_growth(bench, args):
 
 
 SUITES = {"one": suite_one, "many": suite_many, "batch": suite_batch, "lists": suite_lists,
-          "import": suite_import, "rules": suite_rules, "reads": suite_reads, "watch": suite_watch,
+          "rules": suite_rules, "reads": suite_reads, "watch": suite_watch,
           "restart": suite_restart, "steady": suite_steady, "failover": suite_failover,
           "growth": suite_growth}

@@ -71,7 +71,6 @@ class Office:
         self.total = sum(bill.cents for bill in self.bills)
         today = datetime.datetime.now(zoneinfo.ZoneInfo(ZONE)).date()
         self.new_year, self.due = today.replace(month=1, day=1), today + datetime.timedelta(50)
-        self.people = f"--people={self.folder}/people.csv"
         self.bank = play_bank.Bank(ACCOUNT, "at")
         self.figures: list[dict[str, Any]] = []
 
@@ -144,7 +143,8 @@ class Office:
         assert self.balance(f"revenue[land,{self.new_year.year}]") == self.total, "wrong revenue"
 
     def notify(self) -> None:
-        report = self.measure(PRINTING, "letter", "write", "tax-notice", CONTRACT, self.people,
+        self.run("directory", "store", CONTRACT, self.folder / "people.csv")
+        report = self.measure(PRINTING, "letter", "write", "tax-notice", CONTRACT,
                               "--lang=en", "--pdf", self.folder / "notices.pdf")
         files = report["files"]
         for index in {0, len(files) - 1}:
@@ -157,7 +157,7 @@ class Office:
         assert report["total_cents"] == self.total, "wrong total of the notices"
 
     def collect(self) -> None:
-        batches = self.measure("export the debits", "bank", "export", CONTRACT, self.people,
+        batches = self.measure("export the debits", "bank", "export", CONTRACT,
                                "--due", self.due, "--out", self.folder / "bank")["batches"]
         assert len(batches) == 1, f"{len(batches)} debit files"
         debits = sorted((debit.iban, debit.cents) for debit in self.bank.take(batches[0]["file"]))
@@ -170,7 +170,7 @@ class Office:
                 self.bank.receive(self.due, bill.cents, play_bank.iban("FR", bill.number),
                                   bill.reference)
         statement = self.bank.write(str(self.folder / "statement.xml"))
-        self.measure("book the statement", "bank", "import", CONTRACT, statement, self.people)
+        self.measure("book the statement", "bank", "import", CONTRACT, statement)
         assert -self.balance("bank_in") == self.total, "wrong total received"
         rows = self.bench.lines("row", "list", CONTRACT, "bill", profile=self.bench.role(OFFICE))
         assert [row["row"]["status"] for row in rows] == ["paid"] * len(self.bills), "unpaid bills"
@@ -183,7 +183,7 @@ def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object
     with contextlib.ExitStack() as labs:
         for index, rows in enumerate([*args.rolls, *reversed(args.rolls[:-1])]):
             bench = harness.Bench(args.build, f"{outer.folder}/tax-{index}")
-            bench.level, bench.strict_reads = max(args.level, 3), True
+            bench.strict_reads = True
             labs.callback(bench.down)
             bench.up(args.nodes, args.election_ms)
             offices.append(Office(bench, rows))
