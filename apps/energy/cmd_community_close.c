@@ -8,6 +8,7 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller_drafts.h"
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/settle.h"
 #include "apps/formats/text/name_list.h"
 #include "cli/common/findings_report.h"
@@ -58,7 +59,7 @@ static err check(struct closing *c)
                             given_each(g, "member", i), c->law.name);
         }
     }
-    if (s->month.today < seller_month(s->period, s->period.months) && !given_has(g, "dry-run")) {
+    if (s->today < seller_month(s->period, s->period.months) && !given_has(g, "dry-run")) {
         return err_fail(&session->why, ERR_DENIED, "%s is not over yet", g->arguments[1]);
     }
     return err_ok();
@@ -83,17 +84,17 @@ static const char *find_parties(struct closing *c, enum reading_issue issue)
     struct name_list parties = {0};
     for (size_t i = 0; i < s->member_count; i++) {
         if (s->members[i]->issues[issue]) {
-            name_list_add(&parties, s->members[i]->party, &s->month.arena);
+            name_list_add(&parties, s->members[i]->party, &s->arena);
             json_array_append_new(c->parties[issue], json_string(s->members[i]->party));
         }
     }
-    return parties.count == 0 ? NULL : name_list_text(&parties, &s->month.arena);
+    return parties.count == 0 ? NULL : name_list_text(&parties, &s->arena);
 }
 
 static err report_readings(struct closing *c)
 {
     struct seller *s = &c->seller;
-    const char *period = seller_period_text(&s->month.arena, s->period);
+    const char *period = seller_period_text(&s->arena, s->period);
     TRY(seller_read_energy(s));
     for (size_t i = 0; i < s->member_count; i++) {
         reading_issues_append(s->members[i], c->readings);
@@ -152,14 +153,12 @@ static err settle(struct closing *c)
 }
 
 /* With these arguments the contract bills no other amounts than the report's, however much later
- * the requests are signed. Earlier versions lack them. */
+ * the requests are signed. */
 static void expect_gross(struct closing *c, json_t *args, const char *name, int64_t cents)
 {
-    struct arena *a = &c->seller.month.arena;
-    if (c->seller.checks_amounts) {
-        const char *digits = locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
-        json_object_set_new(args, name, json_sprintf("%s EUR", digits));
-    }
+    struct arena *a = &c->seller.arena;
+    const char *digits = locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
+    json_object_set_new(args, name, json_sprintf("%s EUR", digits));
 }
 
 static err add_sales(struct closing *c, const struct seller_member *buyer)
@@ -271,7 +270,7 @@ static err report_unlisted(struct closing *c)
     }
     struct name_list names = {0};
     for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
-        name_list_add(&names, json_object_iter_key(at), &s->month.arena);
+        name_list_add(&names, json_object_iter_key(at), &s->arena);
         if (json_is_true(json_object_iter_value(at))) {
             json_array_append_new(c->erased, json_string(json_object_iter_key(at)));
         }
@@ -281,7 +280,7 @@ static err report_unlisted(struct closing *c)
                  "%s: erased or removed from the list, and an invoice without a name is not valid; "
                  "store the list with that row again, using `concordat directory store --readmit`, "
                  "before you run `concordat invoice write`",
-                 name_list_text(&names, &s->month.arena));
+                 name_list_text(&names, &s->arena));
     }
     registry_entries_done(&entries);
     return session_is_hidden(c->law.session, e) ? err_ok() : e;
@@ -291,12 +290,10 @@ static err close_period(struct closing *c, struct session *session, struct selle
 {
     const struct given *g = session->given;
     TRY(law_load(session, g->arguments[0], &c->law));
-    if (!seller_supports(&c->law)) {
-        return err_fail(&session->why, ERR_INVALID,
-                        "%s is not made from the community template; for the solar template, run "
-                        "`concordat submit %s close --as PARTY --arg period=YYYY-MM-01`",
-                        c->law.name, c->law.name);
+    if (!community_is_template(&c->law)) {
+        return community_refuse_other(&c->law);
     }
+    TRY(community_require_current(&c->law));
     const struct bill_options options = {.members = given_all(g, "member")};
     TRY(seller_open(&c->law, period, &options, &c->seller));
     TRY(check_retained(c));
@@ -319,7 +316,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
 
 static void report(struct closing *c, const struct given *g)
 {
-    struct arena *a = &c->seller.month.arena;
+    struct arena *a = &c->seller.arena;
     const char *period = seller_period_text(a, c->seller.period);
     const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
     count_unless_rejected(c);

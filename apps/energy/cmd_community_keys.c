@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/directory/folder.h"
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "apps/energy/keys/key_text.h"
 #include "apps/energy/prices/price_options.h"
@@ -107,9 +108,8 @@ static err read_meters(struct writing *w, struct session *s)
     const struct given *g = s->given;
     const char *path = given_value(g, "points");
     TRY(law_load(s, g->arguments[0], &w->law));
-    if (!program_has_field(w->law.programs[0], "point", "owner")) {
-        return err_fail(&s->why, ERR_INVALID, "%s is not made from the community template",
-                        w->law.name);
+    if (!community_is_template(&w->law)) {
+        return community_refuse_other(&w->law);
     }
     if (path == NULL) {
         TRY(meter_numbers_find_stored(&w->law, given_value(g, "directory"), w->stored_path));

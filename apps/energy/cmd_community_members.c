@@ -10,9 +10,11 @@
 #include "apps/common/lists/list_command.h"
 #include "apps/common/people/contacts.h"
 #include "apps/energy/import/billed_months.h"
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/member_changes.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/energy/import/predecessor.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/price_options.h"
 #include "cli/common/findings_report.h"
@@ -30,6 +32,10 @@ static const struct option OPTIONS[] = {
      "rows lack, also for the past",
      false},
     {"withdraw-key", "DATE", "take back the allocation key that begins on this day", true},
+    {"balances-from", "CONTRACT",
+     "take the opening balances from this contract of the template solar\n"
+     "or solar-bill, which the community replaces",
+     false},
     LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -212,24 +218,36 @@ static err settle(struct list_command *c, struct settle_result *ret)
     return err_ok();
 }
 
+static err plan_changes(struct list_import *m, json_t *changes)
+{
+    const struct given *g = m->session->given;
+    const struct predecessor_request old = {given_value(g, "balances-from"),
+                                            given_value(g, "directory"), given_has(g, "dry-run")};
+    json_auto_t *moved = old.contract == NULL ? NULL : json_object();
+    if (moved != NULL && m->findings.fault_count == 0) {
+        TRY(predecessor_read(m, &old, moved));
+    }
+    const struct member_request request = {given_has(g, "remove-missing"),
+                                           given_all(g, "withdraw-key"), moved};
+    return member_changes_plan(m, &request, changes);
+}
+
 static err import(const struct given *g, struct list_command *c, json_t *names,
                   struct storing *storing, struct settle_result *settled)
 {
     struct list_import *m = &c->import;
     struct list_import_options options = list_import_options_of(g);
     TRY(law_load(&c->session, g->contract, &c->law));
-    options.member_dates = member_changes_supported(&c->law);
-    options.member_amounts = options.member_dates && member_changes_take_amounts(&c->law);
-    options.member_terms = options.member_dates && member_changes_take_terms(&c->law);
+    TRY(community_require_current(&c->law));
+    options.member_dates = options.member_amounts = options.member_terms =
+        community_is_template(&c->law);
     TRY(list_import_read(&c->law, &options, true, m));
     if (m->by_state && m->findings.fault_count == 0) {
         check_member_list(m, names);
         check_prices(m);
     }
     if (m->by_state) {
-        const struct option_values withdrawn_keys = given_all(g, "withdraw-key");
-        TRY(member_changes_plan(m, given_has(g, "remove-missing"), &withdrawn_keys,
-                                json_object_get(names, "changes")));
+        TRY(plan_changes(m, json_object_get(names, "changes")));
         use_recorded_names(m, json_object_get(names, "meters"));
     }
     if (m->findings.fault_count > 0) {
@@ -341,6 +359,9 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "`VAT exemption`; without it, they change on the next first of a month.\n"
     "`Invoice prefix` and `First number` are a selling producer's. Days that a change\n"
     "affects are settled again.\n\n"
+    "With --balances-from, the old contract must be paused, and have no unbilled month\n"
+    "and no open bank order. --dry-run names these, and the months with invoices that\n"
+    "were never written.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "With --register, and in every later import, FILE also replaces the stored people\n"

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/directory/folder.h"
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "base/map.h"
@@ -23,7 +24,6 @@ static const struct option OPTIONS[] = {
 struct listing {
     const char *member; /* NULL: all */
     struct law law;
-    bool has_holdings; /* otherwise a meter has the name of its owner */
     struct map owners; /* party names, by the name of the meter */
     struct points_list numbers;
     struct findings findings;
@@ -49,16 +49,18 @@ static err read_meters(struct listing *l, struct session *s)
     struct rows rows;
     const char *path = given_value(s->given, "points");
     TRY(law_load(s, s->given->arguments[0], &l->law));
+    if (!community_is_template(&l->law)) {
+        return community_refuse_other(&l->law);
+    }
     if (path == NULL) {
         TRY(meter_numbers_find_stored(&l->law, given_value(s->given, "directory"), stored));
     }
-    l->has_holdings = program_has_field(l->law.programs[0], "holding", "owner");
     /* A people list without meters is no fault: it has no numbers to show. */
-    (void)member_points_read(path != NULL ? path : stored, l->law.name, l->has_holdings,
-                             &l->numbers, &l->findings);
+    (void)member_points_read(path != NULL ? path : stored, l->law.name, true, &l->numbers,
+                             &l->findings);
     const struct table_scan scan = {l->law.programs[0], "holding",  l->member,
                                     ROWS_VISIBLE,       on_holding, l};
-    return l->has_holdings ? rows_for_each(s, &scan, false, &rows) : err_ok();
+    return rows_for_each(s, &scan, false, &rows);
 }
 
 static void report(struct listing *l, bool json)
@@ -67,7 +69,7 @@ static void report(struct listing *l, bool json)
     for (size_t i = 0; i < l->numbers.count; i++) {
         const struct meter_known *k = &l->numbers.known[i];
         const char *name = member_points_recorded_name(k, is_held, &l->owners, &l->arena);
-        const char *owner = l->has_holdings ? map_get(&l->owners, bytes_text(name)) : name;
+        const char *owner = map_get(&l->owners, bytes_text(name));
         if (owner == NULL || (l->member != NULL && strcmp(owner, l->member) != 0)) {
             continue;
         }

@@ -21,14 +21,8 @@
 enum { COMMUNITY_NAME_MAX = 32 }; /* leaves room for a member number in a party name */
 
 static const struct option OPTIONS[] = {
-    {"template", "community|solar",
-     "the contract; default: community, but solar if only --seller\n"
-     "producers is given. solar has no keys, own VAT rates or books",
-     false},
     {"seller", "community|producers",
-     "who invoices the members: the community (the default) or each\n"
-     "producer; give --template community with the latter",
-     false},
+     "who invoices the members: the community (the default) or each producer", false},
     {"country", "AT|FR", "defaults for time zone, VAT and the member list's language", false},
     {"title", "TEXT", "full name of the community", false},
     {"effective", "DATE", "first day of the first month to bill, as YYYY-MM-01", false},
@@ -56,26 +50,26 @@ static const struct option OPTIONS[] = {
 static const struct country {
     const char *code, *zone, *vat;
     const char *invoice_prefix, *credit_prefix;
-    /* Of the member list: for all, for the template community, and if its producers sell. */
-    const char *header, *community_headings, *sale_headings, *rows;
+    /* Of the member list: its headings, and those that are added if the producers sell. */
+    const char *header, *sale_headings, *rows;
     const char *language_option;
 } COUNTRIES[] = {
     {"", NULL, NULL, "INV-", "SB-",
      "Member number;Name;Street;Postcode;City;Country;VAT number;Register;Note;IBAN;Mandate;"
-     "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since",
+     "Mandate date;Creditor ID;Meter;Price (EUR/kWh);Since"
      ";VAT rate (%);Email;VAT exemption;Tax since;Price since;Share (%);Rank;Rounds;Key since;"
      "Schedule;Markup (EUR/kWh);Lowest price (EUR/kWh);Highest price (EUR/kWh)",
      ";Excise (EUR/MWh);Invoice prefix;First number", "organiser\r\nsupplier\r\n", ""},
     {"AT", "Europe/Vienna", "20", "RE-", "GS-",
      "Mitgliedsnummer;Name;Straße;PLZ;Ort;Land;UID;ZVR;Hinweis;IBAN;Mandatsreferenz;Mandatsdatum;"
-     "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt",
+     "Gläubiger-ID;Zählpunkt;Preis (EUR/kWh);Beitritt"
      ";Steuersatz (%);E-Mail;Steuerbefreiung;Steuer ab;Preis ab;Anteil (%);Rang;Runden;"
      "Schlüssel ab;Preisplan;Aufschlag (EUR/kWh);Mindestpreis (EUR/kWh);Höchstpreis (EUR/kWh)",
      ";Elektrizitätsabgabe (EUR/MWh);Rechnungspräfix;Erste Rechnungsnummer",
      "Gemeinschaft\r\nAbnehmer\r\n", " --lang de"},
     {"FR", "Europe/Paris", "20", "FA-", "AF-",
      "Numéro d'adhérent;Nom;Rue;Code postal;Ville;Pays;TVA;SIREN;Mention;IBAN;RUM;Date du mandat;"
-     "ICS;PRM;Prix (EUR/kWh);Date d'entrée",
+     "ICS;PRM;Prix (EUR/kWh);Date d'entrée"
      ";Taux de TVA (%);Courriel;Exonération de TVA;Taxes depuis;Prix depuis;Part (%);Rang;Tours;"
      "Clé depuis;Grille tarifaire;Majoration (EUR/kWh);Prix plancher (EUR/kWh);"
      "Prix plafond (EUR/kWh)",
@@ -98,7 +92,6 @@ struct setup {
     struct prompt prompt;
     bool interactive;
     bool tries_each;    /* value, before the contract is built with all of them */
-    bool is_solar;      /* else the template is community */
     const char *seller; /* as it was given or answered, in lower case; or NULL */
     struct template_input input;
     struct template_build built;
@@ -192,12 +185,6 @@ static err resolve(struct setup *s, const struct question *q)
 {
     const char *value = q->option == NULL ? NULL : given_value(s->given, q->option);
     const char *saved = template_settings_text(&s->input.settings, q->kind, q->name);
-    if (q->kind == SETTING_TERM &&
-        template_settings_text(&s->input.from.defaults, q->kind, q->name) == NULL) {
-        return value == NULL
-                   ? err_ok()
-                   : err_fail(&s->why, ERR_INVALID, "--%s needs --template community", q->option);
-    }
     const bool asks = value == NULL && s->interactive && q->prompt != NULL;
     for (;;) {
         if (asks) {
@@ -252,16 +239,16 @@ static err add_optional_contracts(struct setup *s)
 static bool producers_sell(const struct setup *s)
 {
     const char *seller = template_settings_text(&s->input.settings, SETTING_TERM, "seller");
-    return s->is_solar || (seller != NULL && strcmp(seller, "producers") == 0);
+    return seller != NULL && strcmp(seller, "producers") == 0;
 }
 
 static err resolve_seller(struct setup *s)
 {
     const struct question seller = {"seller", SETTING_TERM, "seller", NULL, NULL, NULL};
-    if (!s->is_solar && s->seller != NULL) {
+    if (s->seller != NULL) {
         TRY(try_value(s, &seller, s->seller));
     }
-    if (!s->is_solar && producers_sell(s) && given_has(s->given, "price")) {
+    if (producers_sell(s) && given_has(s->given, "price")) {
         return err_fail(
             &s->why, ERR_INVALID,
             "--price needs --seller community; producers' prices go in the member list");
@@ -392,10 +379,8 @@ static err write_files(struct setup *s)
     TRY(keyfile_write_public(path_of(s, s->name, "yaml"), buf_bytes(&yaml), &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "access"), source->policy, &s->why));
     TRY(keyfile_write_public(path_of(s, s->name, "rules"), source->text, &s->why));
-    const char *blank =
-        TEXT(s, "\xef\xbb\xbf%s%s%s\r\n%s", s->country->header,
-             s->is_solar ? "" : s->country->community_headings,
-             !s->is_solar && producers_sell(s) ? s->country->sale_headings : "", s->country->rows);
+    const char *blank = TEXT(s, "\xef\xbb\xbf%s%s\r\n%s", s->country->header,
+                             producers_sell(s) ? s->country->sale_headings : "", s->country->rows);
     return access(list, F_OK) == 0 ? err_ok()
                                    : keyfile_write_secret(list, bytes_text(blank), &s->why);
 }
@@ -417,8 +402,8 @@ static void print_next_steps(struct setup *s)
     }
     printf("  concordat proposal new contract %s.rules\n", s->name);
     printf("Ask it whether the ledger has registry.directory, which --register needs.\n\n");
-    printf("Fill in %s.%s\nAfter the vote:\n", list,
-           s->is_solar ? "" : " To pay VAT, add a row with the number `tax office`.");
+    printf("Fill in %s. To pay VAT, add a row with the number `tax office`.\nAfter the vote:\n",
+           list);
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
@@ -429,42 +414,12 @@ static void print_next_steps(struct setup *s)
            "invoices in the web UI.\n\nEach month:\n");
     printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
            template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
-    if (!s->is_solar) {
-        printf("  concordat invoice write %s YYYY-MM --draft\n", contract);
-        printf("  concordat community close %s YYYY-MM --strict\n", contract);
-    } else {
-        printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,
-               s->manager);
-    }
+    printf("  concordat invoice write %s YYYY-MM --draft\n", contract);
+    printf("  concordat community close %s YYYY-MM --strict\n", contract);
     printf("  concordat invoice write %s YYYY-MM --out bills%s --strict\n", contract,
            s->country->language_option);
     printf("  concordat bank export %s --due DATE --as-announced --only collect --out bank\n",
            contract);
-}
-
-static void add_warning(json_t *warnings, const char *text)
-{
-    complain(EXIT_DONE, "warning: %s", text);
-    json_array_append_new(warnings, json_string(text));
-}
-
-static void warn_about_solar(struct setup *s, json_t *warnings)
-{
-    const char *price = template_settings_text(&s->input.settings, SETTING_TERM, "surplus_price");
-    const char *sample =
-        template_settings_text(&s->input.from.defaults, SETTING_TERM, "surplus_price");
-    if (s->seller != NULL && !given_has(s->given, "template")) {
-        complain(EXIT_DONE,
-                 "this is the template solar, which has one VAT rate, and no keys, prices by time "
-                 "or books; for a new community, give --template community --seller producers");
-    }
-    if (!given_has(s->given, "surplus-price") && strcmp(price, sample) == 0) {
-        add_warning(warnings,
-                    TEXT(s,
-                         "producers are paid the sample's %s for their surplus; give "
-                         "--surplus-price with the price that a buyer has agreed to, or 0",
-                         price));
-    }
 }
 
 static void report(struct setup *s)
@@ -473,9 +428,6 @@ static void report(struct setup *s)
     const struct template_settings *settings = &s->built.output.settings;
     const bool has_key = !given_has(s->given, "no-key");
     json_auto_t *warnings = template_report_warnings(&s->input, &s->built);
-    if (s->is_solar) {
-        warn_about_solar(s, warnings);
-    }
     const char *example = template_example_text(&s->input, &s->built);
     if (s->given->json) {
         show_json_line(json_pack(
@@ -502,60 +454,34 @@ static void report(struct setup *s)
     }
 }
 
-static err open_template(struct setup *s, const char *settings)
+static err choose_seller(struct setup *s, bool has_settings)
 {
-    template_input_close(&s->input);
-    return template_input_open_named(s->given, NULL, s->is_solar ? "solar" : "community", settings,
-                                     &s->input, &s->why);
-}
-
-/* *ret is NULL, or the one of the two words that the value is in any letter case. */
-static err choose(struct setup *s, const char *option, const char *value, const char *other,
-                  const char **ret)
-{
-    *ret = NULL;
+    const char *value = given_value(s->given, "seller");
+    if (value == NULL && s->interactive && !has_settings) {
+        TRY(ask(s, "Who invoices the members (community, producers)", "community", &value));
+    }
     if (value == NULL) {
         return err_ok();
     }
-    *ret = strcasecmp(value, other) == 0 ? other : "community";
-    return strcasecmp(value, *ret) == 0
+    s->seller = strcasecmp(value, "producers") == 0 ? "producers" : "community";
+    return strcasecmp(value, s->seller) == 0
                ? err_ok()
-               : err_fail(&s->why, ERR_INVALID, "--%s: expected community or %s", option, other);
+               : err_fail(&s->why, ERR_INVALID, "--seller: expected community or producers");
 }
 
-/* Without --template, `--seller producers` has always meant solar. Settings with a fee but no price
- * for members are those of that template. */
-static bool implies_solar(const struct setup *s)
+/* Settings with a fee but no price for members are those of the template solar. Read as a
+ * community's, they would let it sell in its own name at the sample's price. */
+static err check_settings(struct setup *s)
 {
     const struct template_settings *saved = &s->input.settings;
-    if (producers_sell(s)) {
-        return false;
+    if (s->seller == NULL && !producers_sell(s) && !given_has(s->given, "price") &&
+        template_settings_text(saved, SETTING_TERM, "energy_price") == NULL &&
+        template_settings_text(saved, SETTING_TERM, "member_fee") != NULL) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "the settings have a fee, but no price for members; give --price, or "
+                        "--seller producers");
     }
-    return s->seller != NULL
-               ? strcmp(s->seller, "producers") == 0
-               : template_settings_text(saved, SETTING_TERM, "energy_price") == NULL &&
-                     template_settings_text(saved, SETTING_TERM, "member_fee") != NULL;
-}
-
-static err choose_template(struct setup *s, const char *settings)
-{
-    const char *template = NULL;
-    const char *answer = NULL;
-    TRY(choose(s, "template", given_value(s->given, "template"), "solar", &template));
-    TRY(choose(s, "seller", given_value(s->given, "seller"), "producers", &s->seller));
-    TRY(open_template(s, settings));
-    s->is_solar = template != NULL ? strcmp(template, "solar") == 0 : implies_solar(s);
-    if (s->is_solar && s->seller != NULL && strcmp(s->seller, "producers") != 0) {
-        return err_fail(&s->why, ERR_INVALID, "--seller community needs --template community");
-    }
-    if (s->is_solar) {
-        return open_template(s, settings);
-    }
-    if (s->seller != NULL || !s->interactive || settings != NULL) {
-        return err_ok();
-    }
-    TRY(ask(s, "Who invoices the members (community, producers)", "community", &answer));
-    return choose(s, "seller", answer, "producers", &s->seller);
+    return err_ok();
 }
 
 static int run(const struct given *g)
@@ -577,7 +503,9 @@ static int run(const struct given *g)
     }
     prompt_init(&s.prompt, stdin, "stdin");
     s.interactive = s.prompt.terminal && !g->json;
-    err e = choose_template(&s, settings);
+    err e = template_input_open_named(g, NULL, "community", settings, &s.input, &s.why);
+    e = failed(e) ? e : choose_seller(&s, settings != NULL);
+    e = failed(e) ? e : check_settings(&s);
     e = failed(e) ? e : resolve_and_build(&s);
     e = failed(e) ? e : template_check_strict(g, &s.input.from, &s.built, &s.why);
     e = failed(e) ? e : write_files(&s);
@@ -606,5 +534,5 @@ const struct command COMMUNITY_NEW = {
     "  concordat community new sonnental\n"
     "  concordat community new beauval --country FR --title 'Soleil de Beauval' \\\n"
     "      --effective 2027-01-01 --vat 20 --price 0.14 --fee 0 --monthly-fee 1\n"
-    "  concordat community new lyon --country FR --template community --seller producers\n",
+    "  concordat community new lyon --country FR --seller producers\n",
     run};

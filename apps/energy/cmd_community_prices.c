@@ -5,6 +5,7 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/energy/billing/seller.h"
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "apps/energy/import/meter_options.h"
@@ -183,19 +184,13 @@ struct price_import {
     bool is_planned;
 };
 
-/* The first whole month of a version with schedules that retention has not forgotten. */
+/* The first whole month of the contract that retention has not forgotten. */
 static err find_earliest(struct law *law, int32_t *ret)
 {
     struct retention_floors floors;
-    int32_t earliest = SCHEDULE_DAY_LAST;
-    for (size_t i = 0; i < law->date_count; i++) {
-        const int32_t day = law->dates[i].effective;
-        const struct rules_program *in_force = NULL;
-        TRY(law_in_force(law, day, &in_force));
-        if (day < earliest && rules_program_event_find(in_force, bytes_text(SCHEDULE_EVENT))) {
-            earliest = day;
-        }
-    }
+    const struct rules_program *first = NULL;
+    TRY(law_in_force(law, CIVIL_DAY_MIN, &first));
+    int32_t earliest = rules_program_facts(first)->effective;
     TRY(retention_read_floors(law, "readings", &floors));
     if (floors.latest > earliest) {
         earliest = floors.latest;
@@ -309,16 +304,13 @@ static err import(struct price_import *p, struct session *s, const struct price_
 {
     const struct list_import_options options = list_import_options_of(s->given);
     TRY(law_load(s, o->contract, &p->law));
-    if (rules_program_event_find(p->law.programs[0], bytes_text(SCHEDULE_EVENT)) == NULL) {
-        return err_fail(&s->why, ERR_INVALID,
-                        "%s has no prices by time or between members; they need version 3 of the "
-                        "community template, see `concordat proposal new upgrades`",
-                        p->law.name);
+    if (!community_is_template(&p->law)) {
+        return community_refuse_other(&p->law);
     }
+    TRY(community_require_current(&p->law));
     list_import_begin(&p->law, &options, SCHEDULE_EVENT, &p->import);
-    const struct rules_event_facts *today =
-        rules_program_event_find(law_today(&p->law), bytes_text(SCHEDULE_EVENT));
-    p->import.facts = today != NULL ? today : p->import.facts; /* it names the signer */
+    /* Today's version names the signer. */
+    p->import.facts = rules_program_event_find(law_today(&p->law), bytes_text(SCHEDULE_EVENT));
     TRY(plan(p, o));
     return p->is_planned ? send(p) : err_ok();
 }

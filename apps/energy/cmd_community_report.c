@@ -28,7 +28,6 @@ static const struct option OPTIONS[] = {
     {"journal", "FILE", "write the double-entry journal (CSV)", false},
     {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
     {"summary", NULL, "with --json: leave out the entries", false},
-    {"people", "FILE", "people list (CSV or .xlsx); default: the organiser's stored list", false},
     {"lang", "LANGUAGE", "language of the files: en, fr, nl or de; default: LANG", false},
     DIRECTORY_OPTION,
     ISSUING_LOCAL_OPTION,
@@ -41,7 +40,7 @@ struct bookkeeping {
     struct books_range range; /* `last` is NO_DAY until today is known */
     const char *period;       /* NULL if days were given */
     struct journal_chart chart;
-    struct bill_month month; /* for its arena */
+    struct arena arena;
     struct locale locale;
     struct law law;
     struct folder folder;
@@ -182,7 +181,7 @@ static err report(struct bookkeeping *k)
                         day_to_text(k->locale.arena, k->range.first),
                         day_to_text(k->locale.arena, k->range.last));
     }
-    TRY(books_fetch(&k->law, &query, &k->month, &books));
+    TRY(books_fetch(&k->law, &query, &k->arena, &books));
     TRY(books_check_range(&k->law, &books, &k->range));
     const struct books_report r = books_report(&books, k->range, k->locale.arena);
     TRY(write_files(k, &r));
@@ -200,7 +199,6 @@ static int load_names(struct bookkeeping *k)
     const struct issuer_list_request request = {.law = &k->law,
                                                 .folder = &k->folder,
                                                 .issuer = arena_text(k->locale.arena, organiser),
-                                                .path = given_value(k->given, "people"),
                                                 .dry_run = true};
     return organiser.size == 0 ? EXIT_DONE : issuer_list_load(&request, &k->list);
 }
@@ -233,14 +231,14 @@ static int run(const struct given *g)
 {
     struct bookkeeping k = {.given = g, .range = {NO_DAY, NO_DAY}, .files = json_array()};
     struct errtext why;
-    bill_init(&k.month, 0);
+    arena_init(&k.arena, BILL_ARENA_MAX);
     buf_init(&k.content, FILE_BYTES_MAX);
-    k.locale.arena = &k.month.arena;
+    k.locale.arena = &k.arena;
     const err e = parse_options(&k, &why);
     const int code = failed(e) ? complain_err(e, &why) : read_ledger(&k);
     json_decref(k.files);
     buf_done(&k.content);
-    bill_done(&k.month);
+    arena_done(&k.arena);
     return code;
 }
 

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/settle.h"
 #include "base/scoped.h"
 #include "cli/common/findings_report.h"
@@ -75,6 +76,7 @@ static err settle(const struct settle_request *r, struct findings *findings, str
     const bool is_dry = given_has(g, "dry-run") || given_has(g, "out");
     struct settle_result result = {0};
     struct settle_days left = {0};
+    TRY(community_require_current(r->law));
     if (given_has(g, "out")) {
         TRY(write_requests(r));
     } else if (!is_dry) {

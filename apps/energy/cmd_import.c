@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/import.h"
 #include "apps/energy/import/import_settling.h"
 #include "apps/energy/import/mapping_file.h"
@@ -323,6 +324,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     const struct given *g = im->session->given;
     struct meter_options *o = &given->options;
     *ret_good = false;
+    TRY(community_require_current(im->law));
     const struct plan_options options = plan_options_of(g, im->law);
     TRY(plan_open(im->session, im->law, &options, p));
     if (!meter_given_members(g, list_import_names_meters(im->law), given)) {
@@ -495,8 +497,8 @@ const struct command IMPORT_READINGS = {
     "files nor the ledger. The event and its arguments are derived from the contract.\n\n"
     "Settled readings are skipped; changed values are shown and submitted as\n"
     "corrections. To resume after an interruption, run the same command again.\n\n"
-    "A community of version 3 is recorded a day at a time, and the import ends by\n"
-    "settling its days. The report still counts quarter-hours.",
+    "A community is recorded a day at a time, and the import ends by settling its\n"
+    "days. The report still counts quarter-hours.",
     OPTIONS,
     "  concordat community import readings november.xlsx --print\n"
     "  concordat community import readings portal.csv --print --unit kWh --save-mapping "

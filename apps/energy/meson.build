@@ -9,7 +9,6 @@ energy_app_sources = files(
   'cmd_community_settle.c',
   'cmd_import.c',
   'cmd_invoice.c',
-  'readings_by_day.c',
 )
 subdir('billing')
 subdir('books')

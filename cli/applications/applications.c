@@ -3,13 +3,9 @@
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/retention/hold_list.h"
 #include "apps/common/retention/hold_seats.h"
-#include "apps/energy/readings_by_day.h"
 #include "cli/applications/parts.h"
 
-static const struct replaced_form *const REPLACEMENTS[] = {&READINGS_BY_DAY, NULL};
-
 const struct applications APPLICATIONS = {
-    .replacements = REPLACEMENTS,
     .show_contract_text = contract_show_text,
     .print_contract_changes = contract_print_changes,
     .offer_hold_roles = hold_seats_offer,

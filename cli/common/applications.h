@@ -13,7 +13,6 @@ struct doctor;
 struct profile;
 struct proposal_shown;
 struct reader;
-struct replaced_form;
 struct rules_program;
 struct session;
 
@@ -28,9 +27,6 @@ struct export_lines {
 };
 
 struct applications {
-    /* The tables and events that a contract's term replaces with others, ended by NULL. */
-    const struct replaced_form *const *replacements;
-
     /* Runs `contract show --text`, and returns its exit code. */
     int (*show_contract_text)(const struct given *g);
 

@@ -28,7 +28,7 @@ cli_common_dep = declare_dependency(
       'ordered_submission.c', 'probe.c',
       'person_profile.c', 'pipeline.c', 'pkcs11_key.c', 'pkcs11_token.c', 'policy_file.c',
       'policy_level.c', 'policy_show.c', 'profile_options.c', 'prompt.c', 'proofs.c', 'query_options.c',
-      'replacement.c', 'sender.c',
+      'sender.c',
       'recent_recovery.c', 'session.c', 'show.c', 'replaced_values.c', 'request_list.c',
       'unsigned.c',
     ),

@@ -4,14 +4,12 @@ import json
 import random
 from pathlib import Path
 
-import harness
 from meter_files import ZONE
 
 ORGANISER, GRID = "pmo.roquefort", "enedis"
 CONSUMERS, PRODUCERS = ["flat", "school", "shop"], ["roof.a", "roof.b"]
 COLUMNS = [f"--column={name}={name}"
            for name in ("time", "meter", "consumption", "production", "allocation")]
-RELEASED = f"{harness.ROOT}/contracts/released/0.4/community.rules"
 YEAR = datetime.date.today().year - 1
 
 
@@ -34,11 +32,12 @@ def generated(slots):
 
 
 class DayCommunity:
-    def __init__(self, bench, name, effective=f"{YEAR}-01-01", released=False, **terms):
-        self.bench, self.name = bench, name
+    def __init__(self, bench, name, effective=f"{YEAR}-01-01", template="community", options=(),
+                 **terms):
+        """`options` are given to each import."""
+        self.bench, self.name, self.options = bench, name, options
         self.terms = {"window_months": 36} | terms
         self.profiles = {party: bench.role(party) for party in (ORGANISER, GRID)}
-        template = RELEASED if released else "community"
         path = f"{bench.folder}/{name}.rules"
         bench.run("contract", "new", template, "--out", path, "--settings",
                   self.settings(effective=str(effective)))
@@ -97,7 +96,7 @@ class DayCommunity:
             for (start, meter), mwh in sorted(readings.items())))
         done = self.bench.run("community", "import", "readings", self.name, path, *COLUMNS,
                               "--unit=Wh", "--stamped=start", f"--step={step}", "--plausible",
-                              "--json", "--as", GRID, *options, code=code,
+                              "--json", "--as", GRID, *self.options, *options, code=code,
                               profile=self.profiles[reader])
         return json.loads(done.stdout or "{}") | {"said": done.stderr}
 

@@ -2,12 +2,13 @@
 import datetime
 import time
 
-from day_community import (CONSUMERS, GRID, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated,
+from day_community import (CONSUMERS, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated,
                            last_sunday, starts)
 from harness import check, equal
 
 SHORT, LONG = last_sunday(3), last_sunday(10)
 JUNE = [datetime.date(YEAR, 6, day) for day in range(10, 16)]
+BY_QUARTER_HOUR = ["--event=metering"]
 HALVES = [{"meter": "flat", "share": "50 pct"}, {"meter": "school", "share": "50 pct"}]
 
 
@@ -29,7 +30,7 @@ class Twins:
 
     def __init__(self, bench):
         self.days = DayCommunity(bench, "test.days")
-        self.slots = DayCommunity(bench, "test.slots", readings_by="quarter_hour")
+        self.slots = DayCommunity(bench, "test.slots", options=BY_QUARTER_HOUR)
 
     def load(self, what, readings, *options, **how):
         reports = [c.load(readings, *options, **how) for c in (self.days, self.slots)]
@@ -41,27 +42,9 @@ class Twins:
         return reports[0]
 
 
-def quarter_hours_are_not_missing(bench, twins):
-    """A script that reads quarter-hours from a community by day is told of the setting."""
-    def read(c, words, code):
-        return bench.run(*words.format(c.name).split(), profile=c.profiles[GRID], code=code)
-
-    watch = "ledger watch --contract {} --action metering"
-    for words in "row list {}/reading", f"row list {{}}/interval[{SHORT}T10:00:00Z]", watch:
-        check(read(twins.slots, words, 0).stdout != "", f"`{words}` answers by the quarter-hour")
-        check("readings_by" in read(twins.days, words, 1).stderr, "and by day names the setting")
-    check("readings_by" in read(twins.days, f"{watch} --follow", 1).stderr,
-          "nobody waits for quarter-hours that do not come")
-    check("test.days has" in read(twins.days, "ledger watch --action metering", 0).stderr,
-          "an answer that lacks one community says so")
-    check("readings_by" not in read(twins.days, f"{watch} --action metering_day", 0).stderr,
-          "a script that knows both forms is left alone")
-
-
 def both_ways_agree(bench):
     twins = Twins(bench)
     days = twins.days
-    equal(days.rows("reading"), {}, "before the first day, no reading is a true answer")
     slots = starts(SHORT - datetime.timedelta(1)) + starts(SHORT) + starts(LONG)
     truth = generated(slots)
     first = only(truth, lambda start, meter: slots[48] <= start < slots[-50] and meter != "shop"
@@ -72,8 +55,7 @@ def both_ways_agree(bench):
     equal(report["accepted"], 48 + 92 + 50, "the report counts quarter-hours")
     equal([len(row["energy"]) for key, row in days.rows("day_curve").items() if key[2] == "flat"],
           [96, 92, 100], "a curve is as long as its day")
-    quarter_hours_are_not_missing(bench, twins)
-    equal(twins.slots.rows("recorded"), {}, "unless the term readings_by asks for it")
+    equal(twins.slots.rows("recorded"), {}, "unless --event asks for quarter-hours")
     report = twins.load("the rest, and final values", truth, "--rate=100000")
     equal((report["accepted"], report["corrected"]), (288, 190), "a late meter is a correction")
     equal(twins.load("the same again", truth)["requests"], 0, "nothing is sent twice")
@@ -109,9 +91,9 @@ def hours_of(day):
 def undivided_hours(bench):
     """With --step=15, each hour lies whole in its first quarter-hour, as release 0.5 left it."""
     old = datetime.date(YEAR - 3, 6, 10)
-    for way in "day", "quarter_hour":
+    for way, options in ("day", []), ("quarter_hour", BY_QUARTER_HOUR):
         c = DayCommunity(bench, f"test.hours_by_{way}", old.replace(month=1, day=1),
-                         window_months=30, readings_by=way)
+                         window_months=30, options=options)
         for day in old, JUNE[0]:
             c.load(hours_of(day))
         c.load(hours_of(JUNE[0]), step=60)
@@ -171,7 +153,7 @@ def large_day(bench):
 
 
 def late_move_by_quarter_hour(bench):
-    c = DayCommunity(bench, "test.full", readings_by="quarter_hour")
+    c = DayCommunity(bench, "test.full", options=BY_QUARTER_HOUR)
     homes = [f"home.{n:03}" for n in range(297)]
     c.admit(homes)
     noon = starts(JUNE[0])[48]
@@ -185,13 +167,10 @@ def late_move_by_quarter_hour(bench):
     check(local["flat"] == 0 and local["flat.next"] > 6, "a full community corrects a late move")
 
 
-def upgraded(bench):
-    c = DayCommunity(bench, "test.upgraded", released=True)
+def begun_by_quarter_hour(bench):
+    c = DayCommunity(bench, "test.begun")
     truth = generated(starts(JUNE[0]) + starts(JUNE[1]) + starts(JUNE[2]))
-    c.load(only(truth, lambda start, _: start < starts(JUNE[1])[48]))
-    c.terms["readings_by"] = "day"
-    bench.run("proposal", "new", "upgrades", "community", "--repair", f"--effective={JUNE[1]}",
-              "--settings", c.settings())
+    c.load(only(truth, lambda start, _: start < starts(JUNE[1])[48]), *BY_QUARTER_HOUR)
     truth[starts(JUNE[0])[40], "flat"] += 1000
     report = c.load(truth)
     equal((report["accepted"], report["corrected"]), (1 + 48 + 96, 1), "one import takes both ways")
@@ -289,4 +268,4 @@ def check_rare_days(bench):
     late_days(bench)
     large_day(bench)
     late_move_by_quarter_hour(bench)
-    upgraded(bench)
+    begun_by_quarter_hour(bench)

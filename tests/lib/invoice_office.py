@@ -37,12 +37,13 @@ class Office(Seller):
 
     def edit(self, pattern: str = "", replacement: str = "") -> None:
         self.list.write_text(re.sub(pattern, replacement, self.listed), "utf-8")
+        self.store()
 
     def write(self, month: str, *more: object, code: int = 0) -> Files:
         """Her files, from an empty folder."""
         out = self.home / "out"
         shutil.rmtree(out, ignore_errors=True)
-        self.messages = self.run("invoice", "write", self.contract, month, "--people", self.list,
+        self.messages = self.run("invoice", "write", self.contract, month,
                                  "--member", self.member, "--out", out, *more, code=code).stderr
         return {path.name: path.read_bytes() for path in out.glob("*")}
 

@@ -39,6 +39,9 @@ class Community:
               "voters can verify the contract and its read policy")
         self.bench.run("proposal", "vote", number, "yes", *key(self.bench, "energie"))
 
+    def store(self):
+        self.run("directory", "store", self.contract, self.list)
+
     def fill_in(self):
         header, organiser, supplier = self.list.read_text("utf-8").splitlines()
         address = "Feldweg 1;4020;Linz;AT;ATU12345675;123;Kleinunternehmer"
@@ -61,10 +64,11 @@ class Community:
         check("not used" not in done.stderr, "every column of the blank list is understood")
         self.run("community", "import", "readings", self.contract, self.home / "october.csv",
                  "--points", self.list, "--as", self.manager)
-        self.run("submit", self.contract, "close", "--as", self.manager, "--arg=period=2022-10-01")
-        bills = self.run("invoice", "write", self.contract, "2022-10", "--people", self.list,
+        self.store()
+        self.run("community", "close", self.contract, "2022-10")
+        bills = self.run("invoice", "write", self.contract, "2022-10",
                          "--strict", "--out", self.home, "--json").stdout
-        self.run("bank", "export", self.contract, "--people", self.list, "--only", "collect",
+        self.run("bank", "export", self.contract, "--only", "collect",
                  "--due", datetime.date.today() + datetime.timedelta(30), "--out", self.home)
         self.check_results([json.loads(line) for line in bills.splitlines()], vat)
 
@@ -76,7 +80,7 @@ class Community:
                          for side in "cp") for row in self.readings.values())
         billed = sum(line["mwh"] for line in lines if line["kind"] == "local")
         check(billed == shared * 1000, f"they add up to the {shared} Wh that could be shared")
-        page = (self.home / f"2022-10-{self.contract}.m2.html").read_text("utf-8")
+        page = next(self.home.glob(f"2022-10-{self.contract}.m2-*.html")).read_text("utf-8")
         debits = "".join(path.read_text() for path in self.home.glob("*.xml"))
         check(all(name in text for name in ("Huber 2", "Verein") for text in (page, debits))
               and play_bank.iban("FR", 2) in debits, "bill and debit file name both sides")

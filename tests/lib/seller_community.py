@@ -94,6 +94,7 @@ class Seller(Community):
                         f"{'13 %' * (m == 'p02')}")
         self.list.write_text("\r\n".join(rows), "utf-8")
         check("not used" not in self.admit().stderr, "every column of the blank list is understood")
+        self.store()
 
     def admit(self, code=0):
         return self.run("community", "import", "members", self.contract, self.list,
@@ -116,14 +117,14 @@ class Seller(Community):
 
     def bills(self, period, *more, code=0):
         return {bill["party"]: bill for bill in self.lines(
-            "invoice", "write", self.contract, period, "--people", self.list, *more, code=code)}
+            "invoice", "write", self.contract, period, *more, code=code)}
 
     def submit(self, event, **args):
         self.run("submit", self.contract, event, "--as", self.manager,
                  *(f"--arg={name}={value}" for name, value in args.items()))
 
     def export(self, way):
-        return self.lines("bank", "export", self.contract, "--people", self.list, "--only", way,
+        return self.lines("bank", "export", self.contract, "--only", way,
                           "--due", DUE, "--out", self.home)[0]
 
     def expected(self, months):

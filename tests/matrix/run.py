@@ -138,6 +138,7 @@ def main():
     if len(names) < 2:
         return 77
     contracts = sorted(glob.glob(ROOT + "/contracts/*.rules"))
+    contracts.append(ROOT + "/contracts/released/0.6/solar.rules")  # for its full quarter-hours
     digests = {}
     with tempfile.TemporaryDirectory() as folder:
         for name in names:

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Years of an energy community on three real nodes, told late, twice and wrongly."""
-import releases
 import story
 import town
 from banking import clerk
@@ -9,7 +8,6 @@ from energy.facts import days, months_after
 from energy.names import CONTRACT
 from energy.office import Office
 
-RELEASE_0_3 = "d630bc42"
 QUIET_MONTHS = 4  # after the last readings: for late news, waiting accounts and reminders
 # Those of bugs.c in `community import`, and the checks that may find them.
 IMPORT_BUGS = {"days-left-unsettled": [conservation.SETTLED],
@@ -22,8 +20,7 @@ def bill(office):
     changed = office.tell_own_vat()
     office.tell_charges()
     changed.update(office.tell_readings())
-    if office.current:
-        conservation.days_are_settled(office)
+    conservation.days_are_settled(office)
     periods = office.close_periods(changed)
     numbers = office.records.read_documents() if periods else set()
     office.adjust_old_periods([period for period in periods if not office.is_correctable(period)])
@@ -50,7 +47,7 @@ def visit(office):
     office.town.troubled = office.payers.incident("crashes", office.today)
     office.import_bank_files()
     bill(office)
-    if office.current and not office.bank.is_behind(office.today):
+    if not office.bank.is_behind(office.today):
         keep_books(office)
     office.export_orders()
     if office.payers.incident("repeats", office.today):
@@ -62,8 +59,7 @@ def visit(office):
 
 def play(told, args):
     setting = told.setting
-    build = releases.released(RELEASE_0_3) if setting.upgrade else town.BUILD
-    with town.founded(setting.start, args, build) as place:
+    with town.founded(setting.start, args) as place:
         clerk.plant(place, args.bug)
         if args.bug in IMPORT_BUGS:
             place.plant(args.bug, "community", "import")
@@ -72,9 +68,6 @@ def play(told, args):
         office.found()
         for n in range(1, setting.months + QUIET_MONTHS):
             day = months_after(setting.start, n).replace(day=facts.VISIT_DAY)
-            if not office.current and day > setting.upgrade:
-                place.go(setting.upgrade)
-                office.upgrade(town.BUILD)
             place.go(day)
             is_due = not args.sparse or n % 3 == 0 or n > setting.months
             if is_due and not office.payers.incident("holiday", day):
@@ -101,13 +94,9 @@ def main():
     options = story.parser(__doc__, BUGS)
     options.add_argument("--months", type=int, default=36, choices=range(3, 109, 3), metavar="N",
                          help="months with readings, in whole quarters")
-    options.add_argument("--upgrade", action="store_true",
-                         help="begin on release 0.3.0, and upgrade in July with unpaid invoices")
     options.add_argument("--sparse", action="store_true",
                          help="the office works once a quarter instead of once a month")
     args = options.parse_args()
-    if args.upgrade and args.months < 6:
-        options.error("--upgrade needs at least 6 months")
     story.main(facts.invent, play, args, BUGS)
 
 

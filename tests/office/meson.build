@@ -9,9 +9,6 @@ office_scripts = {
   'office_nodes_tax': [
     files('tax.py'), ['--nodes', '--brief', '--years', '1', '--seed', '2', '--count', '2'],
   ],
-  'office_energy_upgrade': [
-    files('energy_years.py'), ['--months', '12', '--seed', '9', '--upgrade'],
-  ],
   'office_retention': [
     files('retention_years.py'),
     ['--rows-only', '--years', '5', '--quarter-hours', '2', '--seed', '6'],

@@ -39,6 +39,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         texts = [path for name in FOLDERS for path in sorted((ROOT / name).glob("*.rules"))
                  if path.name != "metered.rules"]  # it needs measures that a vote adds
+        texts.append(ROOT / "contracts/released/0.6/solar.rules")  # for its full quarter-hours
         texts += 2 * write_forms(Path(folder))
         texts += OVERLAY_SHARES * [HERE / "overlay.rules", HERE / "pages.rules"]
         command = [args.program, str(args.seed), str(args.count), *map(str, texts)]

@@ -2,7 +2,7 @@
  * Each text is compiled at every level that takes it, and gets its part of the events:
  *   - those of its own tests, which come deep, each with variations on the state that it meets;
  *   - lives of random events, some of them varied, whose effects stay.
- * Quarter-hours of a large community come on top, if contracts/solar.rules is among the texts.
+ * Quarter-hours of a large community come on top, if 0.6/solar.rules is among the texts.
  *
  *   rules_differ SEED COUNT TEXT... */
 #include <stdio.h>
@@ -222,7 +222,7 @@ static void do_text(const char *path, uint64_t share, uint64_t quarter_hours)
         }
         rules_program_free(p);
     }
-    if (strstr(path, "contracts/solar.rules") != NULL) {
+    if (strstr(path, "0.6/solar.rules") != NULL) {
         share_quarter_hours(bytes_of(text, size), quarter_hours);
     }
     rules_registry_free(registry);

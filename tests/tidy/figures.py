@@ -9,8 +9,8 @@ README = "README.md"
 PERFORMANCE = "docs/reference/performance.md"
 # The row of the performance page, and the conditions that the README names beside its figures.
 SETTINGS = {
-    "By day": ["default key", "fixed prices"],
-    "Now": ["selling producers", "off-peak prices"],
+    "Default settings": ["default key", "fixed prices"],
+    "The French guide's settings": ["selling producers", "off-peak prices"],
 }
 
 

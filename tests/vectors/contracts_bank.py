@@ -41,8 +41,6 @@ CONTRACTS = {
     "local": Contract("board", "payable", "payable", {"kind": "private", "status": "active"},
                       booker="bank"),
     "market": Contract("operator", "payable", "debt", {"since": DAY}),
-    "solar": Contract("organiser", "wallet", "wallet", {"since": DAY}, orders_strangers=False),
-    "solar-bill": Contract("organiser", "ap", "ar"),
     "trigger": Contract("city", "payable", "payable"),
 }
 

@@ -20,8 +20,6 @@ CONDITIONS = {
     "local": {"2": "as a business", "4": "other members", "7": "once a month", "11": "funded"},
     "mandates": {"4": "custody first"},
     "market": {"5": "delivery is not checked", "7": "partly filled"},
-    "solar": {"11": "unless the debt is small"},
-    "solar-bill": {"11": "unless the debt is small", "12": "billed", "20": "due yet or not"},
     "tax": {"3": "What is open", "6": "shortfall is small", "22": "booking date"},
     "trigger": {"10": "Two intervals"},
     "vote": {"1.1": "chair voted yes"},

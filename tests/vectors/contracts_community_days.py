@@ -332,14 +332,11 @@ def check_forty_sellers(concordat):
 
 def check_terms(concordat):
     """A contract's own tests cannot change a term."""
-    for default, other, why in (("day", "quarter_hour", "records quarter-hours"),
-                                ("ledger", "operator", "the grid operator's shares")):
-        with tempfile.NamedTemporaryFile("w", suffix=".rules") as file:
-            print(CONTRACT.read_text().replace(f'" = "{default}"', f'" = "{other}"'), file=file,
-                  flush=True)
-            with Run(concordat, Path(file.name)) as run:
-                assert why in rejection(run, "metering_day", GRID, day=min(DAYS), no=1, made=[],
-                                        used=[])
+    with tempfile.NamedTemporaryFile("w", suffix=".rules") as file:
+        print(CONTRACT.read_text().replace('" = "ledger"', '" = "operator"'), file=file, flush=True)
+        with Run(concordat, Path(file.name)) as run:
+            assert "the grid operator's shares" in rejection(
+                run, "metering_day", GRID, day=min(DAYS), no=1, made=[], used=[])
 
 
 def main():

@@ -93,37 +93,6 @@ def market() -> None:
     assert all(r["outcome"]["end"] == "accepted" for r in results[-101:])
 
 
-def solar() -> None:
-    """Twenty producers and 150 members, of whom twenty change within the month."""
-    organiser = "pmo.roquefort"
-    made = [{"meter": f"p{i:02}", "energy": "90 kWh"} for i in range(20)]
-    used = [{"meter": f"c{i:03}", "energy": "10 kWh"} for i in range(170)]
-    events: list[Event] = [("admit", organiser, {"meter": r["meter"]}) for r in used[:151]]
-    events += [("leave", organiser, {"meter": r["meter"], "last_day": "2026-07-15"})
-               for r in used[:20]]
-    events += [("admit", organiser, {"meter": r["meter"], "since": "2026-07-16"})
-               for r in used[150:]]
-    events += [("admit", organiser, {"meter": r["meter"], "price": "0.1 EUR/kWh"}) for r in made]
-    events += [("metering", "enedis", {"start": f"2026-07-{day}T10:00:00Z", "made": made,
-                                       "used": members})
-               for day, members in ((10, used[:150]), (20, used[20:]))]
-    events.append(("close", organiser, {"period": "2026-07-01"}))
-    close = play("solar", "2026-08-02T08:00:00Z", events, "2026-08-02T08:00:00Z", refused=1)[-1]
-    numbers = [e[4]["no"] for e in close["effects"]
-               if e[0] == "put" and e[2] == "document" and e[3][3] == "p07"]
-    assert sorted(numbers) == list(range(1, 172)), "an invoice for each member, one for the surplus"
-
-
-def solar_turnover() -> None:
-    """Former members never fill a community: 100 new ones a month, for half a year."""
-    events: list[Event] = []
-    for n in range(600):
-        month = f"2026-{7 + n // 100:02}"
-        events += [("admit", "pmo.roquefort", {"meter": f"c{n}", "since": month + "-01"}),
-                   ("leave", "pmo.roquefort", {"meter": f"c{n}", "last_day": month + "-28"})]
-    play("solar", "2026-07-01T08:00:00Z", events, "2026-07-01T08:00:00Z")
-
-
 def vote() -> None:
     """More voters than any list or scan can hold; 900 of them change their ballot."""
     voters = [f"v{i:05}" for i in range(10500)]
@@ -146,7 +115,5 @@ if __name__ == "__main__":
     documents()
     mandates()
     market()
-    solar()
-    solar_turnover()
     vote()
     print("contracts_full: the contracts hold what they promise")

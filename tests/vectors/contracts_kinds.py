@@ -43,10 +43,10 @@ KNOWN = [
     ("C", "tax", "grow"), ("C", "tax", "another charge"),
     ("D", "local", "gift"), ("D", "market", "pay_in"), ("D", "tax", "assess: counts again under"),
     ("E", "solar", "admit"),
-    ("F", "trigger", "gateway"), ("F", "solar-bill", "tariff"),
-    ("G", "solar-keys", "point"), ("G", "care-office", "related"),
+    ("F", "trigger", "gateway"),
+    ("G", "care-office", "related"),
     ("H", "care", "object"), ("H", "care-recovery", "recovery"),
-    ("J", "solar-shares", "only begun"), ("J", "solar", "odd"), ("J", "trigger", "ahead"),
+    ("J", "solar", "odd"), ("J", "trigger", "ahead"),
 ]
 # Release 0.1 has few reversals, so K is shown on a later text.
 KNOWN_REVERSAL = ("0.5", "trigger", "reopen")
@@ -483,7 +483,9 @@ def check_delivered(options: argparse.Namespace) -> int:
 
 def check_released(options: argparse.Namespace, folder: Path) -> int:
     failures = 0
-    cases = streams(options.concordat, released_text)
+    # These are about contracts that only contracts/released has.
+    retired = (ROOT / "tests/vectors/cases/released").glob("*.jsonl")
+    cases = streams(options.concordat, released_text, *retired)
     for name in sorted({name for _, name, _ in KNOWN}):
         known = [(kind, words) for kind, where, words in KNOWN + [PLANTED[:3]] if where == name]
         path = released_text(name)

@@ -197,21 +197,6 @@ def energy_reminders(run: Run, family: str, debts: dict[Payer, int]) -> None:
                    missing if missing >= SMALLEST_DEBT else None, f"reminder of {p.name} on {day}")
 
 
-def solar(run: Run) -> None:
-    office = "pmo.roquefort"
-    kwh = {p: p.random.choice([1, p.random.randint(2, 900)]) * 2 for p in run.payers}
-    for p in run.payers:
-        p.lines.append(event("admit", office, START, meter=p.name))
-        p.owes(kwh[p] * 12, ENERGY_DUE)  # 9.5 cents, 0.5 of fee, 20 % VAT
-    run.play(office, event("admit", office, START, meter="roof", price="0.095 EUR/kWh"),
-             event("metering", "enedis", START, 11, start="2026-07-01T10:00:00Z",
-                   made=[{"meter": "roof", "energy": f"{sum(kwh.values())} kWh"}],
-                   used=[{"meter": p.name, "energy": f"{kwh[p]} kWh"} for p in run.payers]),
-             event("close", office, START, 11, period="2026-07-01"),
-             *(event("remind", office, day, period="2026-07-01") for day in REMINDER_DAYS))
-    energy_reminders(run, "wallet", {p: kwh[p] * 12 for p in run.payers})
-
-
 def random_debts(run: Run, due: date) -> dict[Payer, int]:
     debts = {p: p.random.choice([99, 100, 2500, p.random.randint(1, 90000)]) for p in run.payers}
     for p, debt in debts.items():
@@ -229,19 +214,6 @@ def community(run: Run) -> None:
                     event("close_part", office, START, 11, period=period, months=1, who=p.name)]
     run.play(office, *(event("remind", office, day, period=period) for day in REMINDER_DAYS))
     energy_reminders(run, "wallet", debts)
-
-
-def solar_bill(run: Run) -> None:
-    office, july, debts = "pmo.bourg", "2026-07-01", random_debts(run, ENERGY_DUE)
-    for p, debt in debts.items():
-        p.lines += [event("set_tariff", office, START, code=p.name, since=july, fixed=eur(debt)),
-                    *(event("remind", office, day, who=p.name) for day in REMINDER_DAYS)]
-    run.play(office,
-             event("set_vat", office, START, code="v", since=july, rate="0 pct", reverse=False),
-             event("settle", office, START, 11, period=july, revision=1, lines=[
-                 {"no": n, "kind": "fee", "payer": p.name, "payee": office, "tariff": p.name,
-                  "vat": "v"} for n, p in enumerate(debts)]))
-    energy_reminders(run, "ar", debts)
 
 
 def recovery(run: Run) -> None:
@@ -273,7 +245,7 @@ def no_due_date(signer: str, owed_on: str, admit: Line | None, run: Run) -> None
 
 
 PROPERTIES: list[tuple[str, Callable[[Run], None]]] = [
-    ("tax", tax), ("tax", tax_returned), ("solar", solar), ("solar-bill", solar_bill),
+    ("tax", tax), ("tax", tax_returned),
     ("care-recovery", recovery), ("community", community),
     ("care", partial(no_due_date, "betaalkantoor", "arrears", None)),
     ("trigger", partial(no_due_date, "gemeente.dam", "payable", None)),

@@ -39,8 +39,7 @@ IDENTIFIERS = {
 DATED_BY_CLAIM = {"care.propose", "care.confirm", "care.withdraw", "care.object",
                   "care.forget_claim", "care.forget_overpaid"}
 # These concern only the signer, and accept a stranger.
-OWN_DATA = {"solar-bill.set_tariff", "solar-bill.set_vat", "directory.open", "directory.seal",
-            "requests.ask"}
+OWN_DATA = {"directory.open", "directory.seal", "requests.ask"}
 # An outcome may depend on a table that everybody reads, and on the arguments that select its rows.
 PUBLIC = {"directory": ("register", ["owner", "predecessor"]), "community": ("closed", ["period"])}
 LEAKS_OF_RELEASE = {"documents.register", "documents.change", "mandates.give_consent",

@@ -10,10 +10,11 @@ from contracts_replay import Contract, play_case
 HERE = Path(__file__).parent
 
 
-def streams(concordat: str, path_of: Callable[[str], Any]) -> dict[str, list[list[Line]]]:
+def streams(concordat: str, path_of: Callable[[str], Any], *more: Path) -> dict[str,
+                                                                                list[list[Line]]]:
     """By contract the lines of every case, as far as that text can read them."""
     found = defaultdict(list)
-    for case in sorted([*HERE.glob("cases/*.jsonl"), *HERE.glob("succession/*.jsonl")]):
+    for case in sorted([*HERE.glob("cases/*.jsonl"), *HERE.glob("succession/*.jsonl"), *more]):
         contracts: dict[str, Contract] = {}
         play_case(concordat, case, path_of, contracts)
         for name, contract in contracts.items():

@@ -18,7 +18,7 @@ CLI = Path(sys.argv[1]).resolve()
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1
 EVENTS = int(sys.argv[3]) if len(sys.argv) > 3 else 300
 RNG = random.Random(SEED)
-AUSTRIA = (ROOT / "contracts/settings/solar-austria.yaml").read_text("utf-8")
+AUSTRIA = (ROOT / "contracts/settings/community-austria.yaml").read_text("utf-8")
 SMALL = """rules 1
 contract club version 1 effective 2026-01-01
 measure EUR to 0.01
@@ -37,8 +37,6 @@ OWES = {"key": ["ann"], "amount": "-3.10 EUR"}
 DEBTS = {
     "care-recovery": ("betaalkantoor", [{"given": "receivable", **OWES}]),
     "community": ("pmo.roquefort", [{"given": "wallet", **OWES}]),
-    "solar": ("pmo.roquefort", [{"given": "wallet", **OWES}]),
-    "solar-bill": ("pmo.bourg", [{"given": "ar", **OWES}]),
     "tax": ("tax.collector", [
         {"given": "rate", "key": ["land", "2027-01-01"],
          "row": {"part": "10 pct", "free": "0 EUR"}},
@@ -130,7 +128,7 @@ def same_results(path):
     assert "Example with" in done.stdout and "not accepted" not in done.stdout, done.stdout
     text = read("out.rules")
     for output in text, read("out.access"):
-        assert not re.search(r'(?m)^test "| from (registry|care|solar|documents)\.\w+$', output)
+        assert not re.search(r'(?m)^test "| from (registry|care|documents)\.\w+$', output)
     assert re.search(r"(?m)^access [123] for version 1$", read("out.access"))
     # Results contain the version and line numbers.
     padding = "\n" * text[:text.index("rules 1\n")].count("\n")
@@ -173,11 +171,11 @@ def no_injection():
 def zone_and_currency():
     new("club.rules", {"name": "a", "zone": "America/Lima"})
     assert ask("out.rules") == {"note": "Europe/Paris", "fee": "5.00 EUR", "legal": "2030-01-01"}
-    done = new("solar", {"name": "a", "measures": {"EUR": "CHF"}, "terms": {"vat": "0 %"}})
+    done = new("community", {"name": "a", "measures": {"EUR": "CHF"}, "terms": {"vat": "0 %"}})
     assert "measure_add --arg 'line=measure CHF to 0.01'" in done.stderr, done.stderr
     assert "parties.grid has the sample's" in done.stderr and "terms.vat" not in done.stderr
     assert "terms.window_months has the sample's value: 14 (check before use)" in done.stderr
-    assert re.search(r"wallet\[bakery\] +-6.54 CHF", done.stdout), done.stdout  # 7.85 / 1.2
+    assert re.search(r"wallet\[ann\] +-6.25 CHF", done.stdout), done.stdout  # 7.50 / 1.2
 
 
 def sample_names():
@@ -200,9 +198,9 @@ def conditions():
     raised = {"energy_price": "14 SEK/kWh", "highest_price": "14 SEK/kWh"}
     assert not violations("community", raised, measures={"EUR": "SEK"})
     dated = {"vat": ["100 pct", "101 pct from 2031-01-01", "0 pct from 2032-01-01"]}
-    assert violations("solar", dated) == ["vat: 101 pct from 2031-01-01"]
-    assert not violations("solar", dated, effective="2032-01-01")
-    refused("terms.vat: 101 pct", "solar", {"name": "a", "terms": dated}, "--strict")
+    assert violations("community", dated) == ["vat: 101 pct from 2031-01-01"]
+    assert not violations("community", dated, effective="2032-01-01")
+    refused("terms.vat: 101 pct", "community", {"name": "a", "terms": dated}, "--strict")
     setup = "community new c --no-key --country=AT --effective=2030-01-01 --price=14".split()
     assert "highest_price: 0.5" in run(*setup, "--strict", codes=(2,)).stderr
     assert not Path("c").exists()
@@ -269,12 +267,11 @@ def upgrades():
 def saved_forms():
     for path in sorted(ROOT.glob("contracts/settings/community-*.yaml")):
         new("community", read(path))
-    new("solar", read(ROOT / "contracts/settings/solar-france.yaml"))
-    new("solar", AUSTRIA)
+    new("community", AUSTRIA)
     clean = read("out.rules")
     for form in (AUSTRIA.replace("\n", " \r\n").encode("utf-8-sig"), AUSTRIA.encode("utf-16"),
                  "---\n" + AUSTRIA.replace("20 pct", "'20.0\u00a0%'") + "uses:"):
-        new("solar", form)
+        new("community", form)
         assert read("out.rules") == clean, form
     many = ", ".join(f"1 EUR from {year}-01-01" for year in range(2000, 2129))
     for cause, text in [
@@ -293,7 +290,7 @@ def saved_forms():
     refused("name: is required", "club.rules", "zone: UTC")
     refused("between declarations", write("bad.rules", SMALL.replace('by "desk"', 'by "x"')),
             "name: a")
-    run("contract", "new", "solar", "--offline", "--settings", "s.yaml", "--out", "out.rules",
+    run("contract", "new", "community", "--offline", "--settings", "s.yaml", "--out", "out.rules",
         codes=(2,))
     assert read("out.rules") == clean
 

@@ -123,7 +123,7 @@ static void contracts_agree_on_what_they_share(void **state)
             }
         }
     }
-    assert_int_equal(shared, 43); /* care and solar: registers first, then what follows them */
+    assert_int_equal(shared, 33); /* care: registers first, then what follows them */
 }
 
 int main(int argc, char **argv)

@@ -127,10 +127,6 @@ foreach name : [
   'mandates',
   'market',
   'requests',
-  'solar',
-  'solar-bill',
-  'solar-keys',
-  'solar-shares',
   'tax',
   'transfer',
   'trigger',
@@ -321,8 +317,6 @@ foreach name, about : {
   'contracts_auction': [['market'], 'auction.json'],
   'contracts_care': [['care', 'care-recovery'], 'care.json'],
   'contracts_currency': [['local'], 'currency.json'],
-  'contracts_keys': [['solar-keys', 'solar-shares'], 'keys.json'],
-  'contracts_settlement': [['solar-bill', 'solar-shares'], 'settlement.json'],
 }
   texts = []
   foreach text : about[0]
@@ -349,9 +343,6 @@ foreach name : [
   'local',
   'mandates',
   'market',
-  'solar',
-  'solar-keys',
-  'solar-shares',
   'tax',
   'trigger',
   'vote',

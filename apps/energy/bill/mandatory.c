@@ -2,9 +2,6 @@
 
 void mandatory_add_line(struct mandatory_facts *facts, int64_t rate, bool reverse)
 {
-    if (rate == FIGURE_UNKNOWN) {
-        facts->unpriced = true;
-    }
     if (reverse) {
         facts->reverse = true;
     } else if (rate > 0) {
@@ -18,8 +15,6 @@ uint32_t mandatory_missing(const struct mandatory_facts *facts)
 {
     const bool business = !facts->private_seller;
     const bool lacks[BILL_MENTIONS] = {
-        [BILL_NUMBER] = facts->unnumbered,
-        [BILL_PRICES] = facts->unpriced,
         [BILL_SELLER_NAME] = !facts->seller.name,
         [BILL_SELLER_ADDRESS] = !facts->seller.address,
         [BILL_SELLER_VAT] = (facts->taxed || facts->reverse) && !facts->seller.vat,

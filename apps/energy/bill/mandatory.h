@@ -12,12 +12,11 @@ struct mandatory_party {
 struct mandatory_facts {
     struct mandatory_party seller, buyer;
     bool french_seller;
-    bool private_seller; /* not a business */
-    bool unnumbered, unpriced;
+    bool private_seller;         /* not a business */
     bool taxed, exempt, reverse; /* true of any line */
 };
 
-/* Records a line's VAT treatment. The rate may be FIGURE_UNKNOWN. */
+/* Records a line's VAT treatment. */
 void mandatory_add_line(struct mandatory_facts *facts, int64_t rate, bool reverse);
 
 /* A bit for each enum bill_mention that is required and absent. */

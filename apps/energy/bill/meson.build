@@ -1,10 +1,7 @@
 bill_catalog = custom_target(input: 'words.tsv', output: 'bill_catalog.h', command: catalog_command)
 bill_lib = static_library(
   'bill',
-  files(
-    'bill.c', 'compose.c', 'html.c', 'html_document.c', 'mandatory.c', 'picture.c',
-    'sheets.c', 'text.c',
-  ),
+  files('bill.c', 'mandatory.c', 'text.c'),
   bill_catalog,
   include_directories: root_inc,
   dependencies: document_dep,

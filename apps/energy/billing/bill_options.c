@@ -1,11 +1,5 @@
 #include "apps/energy/billing/bill_options.h"
 
-bool bill_options_need_invoices(const struct bill_options *options)
-{
-    return options->pdf != NULL || options->mail != NULL || options->xml != NULL ||
-           options->journal != NULL;
-}
-
 bool bill_options_for_sending(const struct bill_options *options)
 {
     return options->strict || options->mail != NULL || options->xml != NULL;
@@ -19,6 +13,6 @@ bool bill_options_write_documents(const struct bill_options *options)
 
 bool bill_options_write_files(const struct bill_options *options)
 {
-    return options->out != NULL || options->html != NULL || options->xlsx != NULL ||
-           options->csv != NULL || bill_options_need_invoices(options);
+    return bill_options_write_documents(options) || options->xlsx != NULL || options->csv != NULL ||
+           options->journal != NULL;
 }

@@ -8,7 +8,7 @@
 /* Texts are NULL if absent. */
 struct bill_options {
     struct option_values members;                  /* empty: all */
-    const char *people;                            /* the path of the people list */
+    const char *people;                            /* the path of the stored list */
     enum rules_language language;                  /* for those who have none in the list */
     const char *out, *mail, *xml;                  /* directories */
     const char *html, *xlsx, *csv, *pdf, *journal; /* files */
@@ -17,9 +17,6 @@ struct bill_options {
     bool draft, strict, reissue, json;
     bool local; /* a follower may answer */
 };
-
-/* Whether PDF, e-mail, e-invoices or the journal are requested by their own options. */
-bool bill_options_need_invoices(const struct bill_options *options);
 
 /* Whether an incomplete or wrong invoice prevents all output. */
 bool bill_options_for_sending(const struct bill_options *options);

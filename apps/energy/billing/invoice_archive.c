@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "apps/common/archive/series.h"
 #include "apps/common/bank/tables/bank_due.h"
 #include "apps/common/letters/details.h"
 #include "apps/energy/billing/invoice_checks.h"
@@ -32,7 +31,6 @@ static void copy_listed(struct details d, struct invoice *in, struct arena *a)
         const struct details line = item(details_part(d, "lines"), i);
         lines[i] = in->lines[i];
         details_text(line, "meter", &lines[i].meter);
-        details_text(line, "producer", &lines[i].producer);
     }
     in->lines = lines;
 }
@@ -145,18 +143,6 @@ static void copy_profile(struct details d, struct invoice *in, struct arena *a)
     in->without_profile = d.restoring && country == NULL;
 }
 
-/* NULL if it is the ledger's. Even a reissue keeps the number of the first issue. */
-static const char *own_number(const struct issuing_plan *plan, const struct invoice *in,
-                              struct arena *a)
-{
-    const char *number = in->new_number;
-    if (plan->entry.state != ARCHIVE_NEW) {
-        details_text((struct details){plan->archived.state, true}, SERIES_ARCHIVED_NUMBER, &number);
-    }
-    return number == NULL || strcmp(number, in->number) == 0 ? NULL
-                                                             : arena_text(a, bytes_text(number));
-}
-
 static size_t count_meters(const char *list)
 {
     size_t count = list != NULL;
@@ -195,14 +181,13 @@ static const char *facts(const struct invoice *in, struct arena *a)
 static err find_invoice(struct issuing *run, const struct invoice *in, struct arena *a,
                         struct issuing_plan *plan)
 {
-    const struct archive_id id = {"invoice",
-                                  in->short_number != NULL ? in->short_number : in->number,
-                                  invoice_recipient(in)->party, facts(in, a)};
+    const struct archive_id id = {"invoice", in->number, invoice_recipient(in)->party,
+                                  facts(in, a)};
     return issuing_find(run, &id, plan);
 }
 
-err invoice_archive_read_dues(struct issuing *run, const char *party, struct arena *a,
-                              struct dues_case *ret)
+/* It has no payments in a preview, or if the profile may not know them. */
+static err read_dues(struct issuing *run, const char *party, struct arena *a, struct dues_case *ret)
 {
     struct dues *dues = issuing_dues(run, run->today);
     struct dues_cases cases = {0};
@@ -222,9 +207,7 @@ err invoice_archive_read_dues(struct issuing *run, const char *party, struct are
 static err announce_dues(struct issuing *run, struct invoice *in, struct arena *a)
 {
     struct dues_case dues;
-    TRY(invoice_archive_read_dues(run, invoice_recipient(in)->party, a, &dues));
-    /* An invoice of the older contracts is one seller's, and says nothing of the buyer's sales. */
-    const bool has_payout = in->agent == NULL || in->passes_through;
+    TRY(read_dues(run, invoice_recipient(in)->party, a, &dues));
     in->not_debited = in->earlier < 0 && payment_any(dues.payments, dues.count, PAYMENT_TRANSFER) &&
                       !payment_any(dues.payments, dues.count, PAYMENT_DEBIT);
     bool is_moved = false;
@@ -237,7 +220,7 @@ static err announce_dues(struct issuing *run, struct invoice *in, struct arena *
         if (p->cents > 0) {
             is_debited = p->method == PAYMENT_DEBIT;
         }
-        is_moved |= p->cents > 0 || (has_payout && p->method == PAYMENT_PAYOUT);
+        is_moved |= p->cents > 0 || p->method == PAYMENT_PAYOUT;
     }
     if (is_debited) {
         in->smallest_debit = 0;
@@ -253,7 +236,6 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
                         struct issuing_plan *plan)
 {
     TRY(find_invoice(run, in, a, plan));
-    const char *number = own_number(plan, in, a);
     TRY(issuing_check_mandate(run, plan, invoice_debit_day(in),
                               in->self_billed ? &in->seller : &in->buyer));
     keep_delivery_points(plan, in, a);
@@ -284,23 +266,16 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     copy_dues((struct details){plan->details.state, in->archived}, in, a);
     copy_flag((struct details){plan->details.state, in->archived}, "not_debited", &in->not_debited);
     copy_profile((struct details){plan->details.state, in->archived}, in, a);
-    if (number != NULL) {
-        details_text((struct details){plan->details.state, in->archived}, SERIES_ARCHIVED_NUMBER,
-                     &number);
-        in->number = number;
-    }
     in->replaced_on = plan->replaced_on;
     in->no_payment = plan->no_payment || in->unfinished;
     return err_ok();
 }
 
-/* `by_number` has the invoices by their numbers in the ledger. */
-static void cite_as_issued(struct invoice *in, const struct map *by_number)
+static void date_cited(struct invoice *in, const struct map *by_number)
 {
     const struct invoice *cited =
         in->corrects == NULL ? NULL : map_get(by_number, bytes_text(in->corrects));
     if (cited != NULL && !in->without_profile) {
-        in->corrects = cited->number;
         in->corrects_issued = cited->issued;
     }
 }
@@ -319,7 +294,7 @@ err invoice_archive_plan(struct issuing *run, struct invoice *invoices, size_t c
         }
     }
     for (size_t i = 0; i < count; i++) {
-        cite_as_issued(&invoices[i], &by_number);
+        date_cited(&invoices[i], &by_number);
     }
     map_done(&by_number);
     return e;

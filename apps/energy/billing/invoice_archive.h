@@ -18,9 +18,4 @@ err invoice_archive_restore(struct issuing *run, struct invoice *copy, struct ar
 /* Accepts NULL. */
 void invoice_archive_done(struct issuing_plan *plans, size_t count);
 
-/* Reads the dues of the member's account. It has no payments in a preview, or if the profile may
- * not know them. */
-err invoice_archive_read_dues(struct issuing *run, const char *party, struct arena *a,
-                              struct dues_case *ret) ERR_MUST_USE;
-
 #endif

@@ -4,6 +4,7 @@
 #include "apps/energy/invoice/profile.h"
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/text/name_list.h"
+#include "base/map.h"
 #include "cli/common/command.h"
 #include "input/plain_text.h"
 
@@ -78,11 +79,9 @@ static void check_invoice(struct checks *c, const struct invoice *in, bool has_p
     check_contacts(c, in);
 }
 
-void invoice_checks_print_missing(enum bill_mention mention, const char *parties)
+static void print_missing(enum bill_mention mention, const char *parties)
 {
     static const char *const REMEDIES[BILL_MENTIONS] = {
-        [BILL_NUMBER] = "the version that billed this month kept none",
-        [BILL_PRICES] = "the version that billed this month kept none",
         [BILL_SELLER_NAME] = "column 'name'",
         [BILL_SELLER_ADDRESS] = "column 'address' or 'street'",
         [BILL_SELLER_VAT] = "column 'vat'",
@@ -103,7 +102,7 @@ static void report(struct checks *c, uint32_t problem, struct invoice_problems *
     found->no_country |= problem == NO_COUNTRY;
     found->incomplete |= problem != WRONG_SUM && problem != NO_COUNTRY;
     if (problem < BILL_MENTIONS) {
-        invoice_checks_print_missing((enum bill_mention)problem, names);
+        print_missing((enum bill_mention)problem, names);
     } else if (problem == WRONG_SUM) {
         complain(EXIT_DONE, "%s: %s", names,
                  locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
@@ -244,7 +243,8 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
                  name_list_text(&c.lost_numbers.names, &c.names));
     }
     if (nameless) {
-        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: --people FILE");
+        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: store the people "
+                            "list with `concordat directory store`");
     }
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         if (c.with[problem].names.count > 0) {

@@ -23,7 +23,4 @@ void invoice_checks_report_gaps(const struct invoice *all, size_t count);
 /* Whether it adds up and has all legal and bank details. Prints nothing. */
 bool invoice_checks_pass(const struct invoice *in);
 
-/* Prints that these parties lack a legal detail, and where to supply it. */
-void invoice_checks_print_missing(enum bill_mention mention, const char *parties);
-
 #endif

@@ -38,8 +38,6 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
     }
     if (in->draft) {
         id = arena_printf(a, "draft-%s-%.7s", kind, first);
-    } else if (in->short_number != NULL) {
-        id = in->short_number;
     }
     return output_stem(a, arena_printf(a, "%s-%s-%s", period, invoice_recipient(in)->party, id));
 }
@@ -114,23 +112,6 @@ static err queue_sales(struct letter_queue *queue, const struct invoice_run *run
     const struct queued_letter letter = {
         .documents = all, .count = count, .stem = invoice_sales_stem(a, run->period, sales)};
     return letter_queue_add(queue, &letter);
-}
-
-err invoice_files_issue(const struct invoice_run *run)
-{
-    struct letter_queue_options options = {
-        .run = run->issuing, .why = &run->issuing->request.law->session->why, .unit = "documents"};
-    SCOPED(arena) arena = arena_empty(FILE_BYTES_MAX);
-    err e = output_open(&(struct output_paths){0}, &options.output, options.why);
-    struct letter_queue *queue = letter_queue_new(&options);
-    for (size_t i = 0; i < run->count && !failed(e); i++) {
-        if (run->plans[i].action == ISSUING_ISSUE) {
-            e = queue_invoice(queue, run, i, (struct locale){.arena = &arena});
-        }
-    }
-    e = letter_queue_finish(queue, e);
-    output_free(options.output);
-    return e;
 }
 
 /* Writes the HTML page and the e-invoice beside the files of the output. */

@@ -9,7 +9,7 @@
 
 struct invoice_run {
     const char *period;   /* "2026-07", "2026-Q3" or "2026": the start of file names */
-    bool only_pdf_in_out; /* the caller writes its own pages and tables there */
+    bool only_pdf_in_out; /* one document: no pages and tables of its period */
     const struct invoice *invoices;
     size_t count;
     struct issuing *issuing;                /* NULL: no archive */
@@ -25,10 +25,6 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
 
 /* The same for a producer's overview. */
 const char *invoice_sales_stem(struct arena *a, const char *period, const struct sales *sales);
-
-/* Archives the new invoices without writing them. Fails like issuing_complete, with the reason in
- * the session's `why`. */
-err invoice_files_issue(const struct invoice_run *run) ERR_MUST_USE;
 
 /* Reports missing legal details and wrong sums, applies --strict, and writes the files. Returns the
  * exit code. */

@@ -32,10 +32,10 @@ struct band_key {
 static void add_reason(struct seller *s, const struct seller_reason **latest, struct table_row *row,
                        const char *field)
 {
-    struct seller_reason *r = arena_new(&s->month.arena, 1, sizeof *r);
+    struct seller_reason *r = arena_new(&s->arena, 1, sizeof *r);
     const char *text = field_has(row, field) ? field_text(row, field) : "";
-    *r = (struct seller_reason){field_day(row, "since"),
-                                arena_text(&s->month.arena, bytes_text(text)), *latest};
+    *r = (struct seller_reason){field_day(row, "since"), arena_text(&s->arena, bytes_text(text)),
+                                *latest};
     *latest = r;
 }
 
@@ -149,7 +149,7 @@ void line_details_add_bands(struct seller *s, struct table_row *row)
     struct band *first = NULL;
     struct band_key key;
     JSON_EACH (one, bands) {
-        struct band *band = arena_new(&s->month.arena, 1, sizeof *band);
+        struct band *band = arena_new(&s->arena, 1, sizeof *band);
         *band = (struct band){json_get_int(one, "energy"), cost_of(row, one), first};
         first = band;
     }
@@ -189,7 +189,7 @@ void line_details_set(struct seller *s, const struct seller_document *d, struct 
                       struct invoice_line *lines)
 {
     for (struct invoice_line *l = lines; l < lines + in->line_count; l++) {
-        const char *reason = exemption_applies(l) ? reason_of(s, d, l, &s->month.arena) : "";
+        const char *reason = exemption_applies(l) ? reason_of(s, d, l, &s->arena) : "";
         l->exemption = reason[0] == '\0' ? NULL : reason;
         l->average = l->band != NULL && l->meter != NULL && is_average(s, d, l);
         in->miscalculated = in->miscalculated || !matches_price(l, l->average);

@@ -1,12 +1,6 @@
 energy_app_sources += files(
-  'bill_fetch.c',
-  'bill_files.c',
-  'bill_invoices.c',
-  'bill_json.c',
-  'bill_lines.c',
   'bill_options.c',
   'bill_source.c',
-  'bill_wallets.c',
   'doc_invoices.c',
   'document_rows.c',
   'invoice_archive.c',

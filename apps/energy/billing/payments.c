@@ -161,13 +161,11 @@ static void on_entry(void *ctx, struct table_row *row)
                                  .undone = field_true(row, "undone")};
 }
 
-static err read_tables(struct law *law, struct reader *r, struct bill_month *month)
+static err read_tables(struct law *law, struct reader *r)
 {
     const struct rules_program *program = law->programs[0];
-    struct bill_source source = {.session = law->session,
-                                 .month = month,
-                                 .newest = program,
-                                 .local = r->query->options->local};
+    struct bill_source source = {
+        .session = law->session, .newest = program, .local = r->query->options->local};
     const struct table_scan items = {program, "bank_item", NULL, ROWS_OPTIONAL, on_item, r};
     const struct table_scan entries = {program, "bank_entry", NULL, ROWS_OPTIONAL, on_entry, r};
     TRY(payments_read_roles(law, &r->roles));
@@ -179,12 +177,12 @@ static err read_tables(struct law *law, struct reader *r, struct bill_month *mon
     return source_read(&source, &entries);
 }
 
-err payments_read(struct law *law, const struct payment_query *query, struct bill_month *month,
+err payments_read(struct law *law, const struct payment_query *query, struct arena *a,
                   struct payments *ret)
 {
     require(query->first < query->end);
-    struct reader r = {.query = query, .arena = &month->arena};
-    const err e = read_tables(law, &r, month);
+    struct reader r = {.query = query, .arena = a};
+    const err e = read_tables(law, &r);
     map_done(&r.ordered);
     map_done(&r.late);
     TRY(e);

@@ -32,8 +32,8 @@ enum journal_role payments_role(const struct payment_roles *roles, const char *p
  * reorders the list. */
 void payments_find_reversals(struct payments all);
 
-/* Reads those that the profile may see into the month's arena. INVALID, DENIED, TIMEOUT. */
-err payments_read(struct law *law, const struct payment_query *query, struct bill_month *month,
+/* Reads those that the profile may see into the arena. INVALID, DENIED, TIMEOUT. */
+err payments_read(struct law *law, const struct payment_query *query, struct arena *a,
                   struct payments *ret) ERR_MUST_USE;
 
 #endif

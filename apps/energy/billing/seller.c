@@ -91,8 +91,8 @@ static struct seller_member *add_party(struct seller *s, const char *party)
 {
     struct seller_member *member = seller_party(s, party);
     if (member == NULL) {
-        member = arena_new(&s->month.arena, 1, sizeof *member);
-        member->party = arena_text(&s->month.arena, bytes_text(party));
+        member = arena_new(&s->arena, 1, sizeof *member);
+        member->party = arena_text(&s->arena, bytes_text(party));
         (void)map_put(&s->everybody, bytes_text(party), member);
     }
     return member;
@@ -110,7 +110,7 @@ static struct seller_member *add_member(struct seller *s, const char *party)
     if (member->selected) {
         (void)map_put(&s->parties, bytes_text(party), member);
         s->members = (struct seller_member **)source_grow(
-            &s->month.arena, (void *)s->members, s->member_count, sizeof(struct seller_member *));
+            &s->arena, (void *)s->members, s->member_count, sizeof(struct seller_member *));
         s->members[s->member_count++] = member;
     } else {
         member->next_other = s->others;
@@ -123,12 +123,12 @@ static void on_point(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     struct seller_member *owner = add_member(s, field_text(row, "owner"));
-    const char *name = arena_text(&s->month.arena, bytes_text(field_text(row, "meter")));
+    const char *name = arena_text(&s->arena, bytes_text(field_text(row, "meter")));
     struct seller_meter **end = &owner->meters;
     while (*end != NULL) {
         end = &(*end)->next;
     }
-    *end = arena_new(&s->month.arena, 1, sizeof **end);
+    *end = arena_new(&s->arena, 1, sizeof **end);
     **end = (struct seller_meter){.name = name,
                                   .owner = owner,
                                   .made = is_production(row),
@@ -272,7 +272,7 @@ static void on_stay(void *ctx, struct table_row *row)
     struct seller *s = ctx;
     struct seller_meter *meter = lookup_by_field(&s->meters, row, "meter");
     if (meter != NULL) {
-        struct seller_stay *stay = arena_new(&s->month.arena, 1, sizeof *stay);
+        struct seller_stay *stay = arena_new(&s->arena, 1, sizeof *stay);
         *stay =
             (struct seller_stay){field_day(row, "since"), field_day(row, "until"), meter->stays};
         meter->stays = stay;
@@ -332,7 +332,7 @@ static void on_batch(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
     if (strcmp(field_text(row, "way"), "collect") == 0) {
-        int32_t *due = arena_new(&s->month.arena, 1, sizeof *due);
+        int32_t *due = arena_new(&s->arena, 1, sizeof *due);
         *due = field_day(row, "due");
         (void)map_put(&s->batches, bytes_text(field_text(row, "batch")), due);
     }
@@ -378,7 +378,7 @@ static void add_supplier(struct seller *s, struct table_row *row, const char *pr
         end = &(*end)->next;
     }
     if (*end == NULL || (*end)->producer != seller) {
-        struct seller_supplier *one = arena_new(&s->month.arena, 1, sizeof *one);
+        struct seller_supplier *one = arena_new(&s->arena, 1, sizeof *one);
         *one = (struct seller_supplier){.producer = seller, .next = *end};
         *end = one;
     }
@@ -433,7 +433,7 @@ err seller_check_settled(struct seller *s)
     }
     return err_fail(&s->law->session->why, ERR_CONFLICT,
                     "%s has %zu day%s not settled yet; run `concordat community settle %s`",
-                    seller_period_text(&s->month.arena, s->period), s->unsettled_days,
+                    seller_period_text(&s->arena, s->period), s->unsettled_days,
                     s->unsettled_days == 1 ? " that is" : "s that are", s->law->name);
 }
 
@@ -453,10 +453,10 @@ err seller_check_retained(const struct seller *s)
 static err read_balance(struct seller *s, struct seller_member *member)
 {
     const struct rules_store *store = state_cache_store(s->mirror);
-    const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", member->party);
+    const char *place = arena_printf(&s->arena, "wallet[\"%s\"]", member->party);
     struct buf key;
     size_t family = 0;
-    buf_init_in(&key, &s->month.arena, KEY_BYTES_MAX);
+    buf_init_in(&key, &s->arena, KEY_BYTES_MAX);
     TRY(rules_account_key(s->source.newest, bytes_text(place), &key, &family,
                           &s->source.session->why));
     member->balance = store->balance(store->ctx, buf_bytes(&key));
@@ -467,7 +467,7 @@ static void find_gaps(const struct seller *s, struct seller_meter *meter)
 {
     const int32_t end = seller_month(s->period, s->period.months);
     const int32_t effective = rules_program_facts(s->source.in_force)->effective;
-    for (int32_t day = s->period.first; day < end && day < s->month.today; day++) {
+    for (int32_t day = s->period.first; day < end && day < s->today; day++) {
         if (day >= effective && day >= s->floors.latest && seller_meter_takes_part(meter, day) &&
             !meter->whole[day - s->period.first]) {
             add_day(&meter->issues[READING_GAPS], day);
@@ -547,12 +547,6 @@ err seller_read(struct seller *s)
     return is_remainder || s->unsettled_days > 0 ? err_ok() : seller_draft_all(s);
 }
 
-bool seller_supports(const struct law *law)
-{
-    return rules_program_event_find(law->programs[0], bytes_text(SELLER_EVENT)) != NULL &&
-           program_has_field(law->programs[0], "holding", "owner");
-}
-
 static int by_party(const void *a, const void *b)
 {
     return strcmp((*(const struct seller_member *const *)a)->party,
@@ -568,10 +562,9 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
                            .period = period,
                            .filter = options->members,
                            .reissuing = options->reissue,
-                           .index = {.arena = &ret->month.arena},
+                           .index = {.arena = &ret->arena},
                            .mirror = state_cache_new(law->session, law->programs[0]),
                            .source = {.session = law->session,
-                                      .month = &ret->month,
                                       .local = options->local,
                                       .newest = law->programs[0],
                                       .zone = contract_zone(law->programs[0])}};
@@ -579,19 +572,19 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
         return err_fail(&law->session->why, ERR_INVALID, "expected a year from %d to %d", YEAR_MIN,
                         YEAR_MAX);
     }
-    bill_init(&ret->month, period.first);
-    if (civil_time_day(now, ret->source.zone, &ret->month.today) != NUM_OK) {
-        ret->month.today = (int32_t)(now.seconds / DAY_S);
+    arena_init(&ret->arena, BILL_ARENA_MAX);
+    if (civil_time_day(now, ret->source.zone, &ret->today) != NUM_OK) {
+        ret->today = (int32_t)(now.seconds / DAY_S);
     }
     TRY(law_in_force(law, period.first, &ret->source.in_force));
     TRY(retention_read_floors(law, NULL, &ret->floors));
     TRY(seller_read_rows(ret, "point", NO_DAY, on_point));
-    const char *organiser = source_party(&ret->source, "organiser");
-    const char *supplier = source_party(&ret->source, "supplier");
-    ret->organiser = organiser == NULL ? "" : organiser;
+    const struct bytes supplier = rules_party_in_role(ret->source.in_force, bytes_text("supplier"));
+    ret->organiser =
+        arena_text(&ret->arena, rules_party_in_role(ret->source.in_force, bytes_text("organiser")));
     ret->partial = ret->source.filtered;
-    if (supplier != NULL && !ret->partial) {
-        (void)add_member(ret, supplier);
+    if (supplier.size > 0 && !ret->partial) {
+        (void)add_member(ret, arena_text(&ret->arena, supplier));
     }
     require(ret->member_count == ret->parties.count);
     if (ret->member_count > 1) {
@@ -610,6 +603,6 @@ void seller_done(struct seller *s)
     map_done(&s->bands);
     document_rows_done(&s->index);
     map_done(&s->batches);
-    bill_done(&s->month);
+    arena_done(&s->arena);
     *s = (struct seller){0};
 }

@@ -103,10 +103,11 @@ struct seller {
     const char *organiser;
     struct seller_member **members; /* in order of party; those that the filter accepts */
     size_t member_count, document_count;
-    struct map parties;      /* the members by name */
-    bool partial;            /* the reader does not see all members */
-    size_t unsettled_days;   /* with any, nothing is drafted */
-    struct bill_month month; /* has the arena of all the above, and today's date */
+    struct map parties;    /* the members by name */
+    bool partial;          /* the reader does not see all members */
+    size_t unsettled_days; /* with any, nothing is drafted */
+    int32_t today;
+    struct arena arena; /* of all the above */
     /* private */
     struct bill_source source;
     struct seller_period closed[SELLER_MONTHS_MAX]; /* by their first month */
@@ -118,11 +119,7 @@ struct seller {
     struct map meter_reasons, bands;
     struct state_cache *mirror;
     bool reissuing, has_documents, has_sales;
-    bool checks_amounts; /* the closing events of the last draft take the expected amounts */
 };
-
-/* Whether the contract has this model. */
-bool seller_supports(const struct law *law);
 
 /* Reads the members and their meters. The law outlives *ret, which the caller frees either way. */
 err seller_open(struct law *law, struct seller_period period, const struct bill_options *options,

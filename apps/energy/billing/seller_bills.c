@@ -396,7 +396,7 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
                       const struct payments *payments)
 {
     const struct people *people = &issuing->list.people;
-    struct arena *a = &s->month.arena;
+    struct arena *a = &s->arena;
     size_t copies = 1;
     for (size_t i = 0; i < s->member_count; i++) {
         copies += s->members[i]->sale_count;

@@ -6,7 +6,6 @@
 #include "base/scoped.h"
 #include "cli/common/submission.h"
 #include "clients/core/state_cache.h"
-#include "rules/host/event_shape.h"
 #include "rules/tools/retention.h"
 
 enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400 };
@@ -100,25 +99,12 @@ static err pass_floor(struct seller *s, const struct law_event *typed)
     return err_ok();
 }
 
-static bool checks_amounts(const struct law_event *typed, struct arena *a)
-{
-    const struct event_argument *arguments = NULL;
-    const size_t count = event_arguments(typed->program, typed->action, a, &arguments);
-    for (size_t i = 0; i < count; i++) {
-        if (bytes_equal(arguments[i].name, bytes_text("invoiced_gross"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static err evaluate_closing(struct seller *s, const struct trial *t, struct law_event *typed,
                             struct arena *a)
 {
     struct rules_store store = *state_cache_store(s->mirror);
     struct rules_out out;
     TRY(law_type_event(s->law, typed, a));
-    s->checks_amounts = checks_amounts(typed, a);
     if (s->period.first < s->floors.earliest) {
         TRY(pass_floor(s, typed));
     }
@@ -127,7 +113,7 @@ static err evaluate_closing(struct seller *s, const struct trial *t, struct law_
                                 .signer_count = typed->facts->signer_count,
                                 .now = rules_time_of_ns(clock_system().wall_ns(NULL)),
                                 .args = typed->args};
-    if (s->month.today <= typed->legal) {
+    if (s->today <= typed->legal) {
         event.now.seconds = (((int64_t)typed->legal + 1) * DAY_S) + (DAY_S / 2);
     }
     store.balance = no_balance;

@@ -140,16 +140,15 @@ json_t *seller_json(const struct output *o, const struct statement *st)
                                                      "text", NOTICE_TEXTS[i].text));
         }
     }
-    return json_pack("{ss so si so ss so so sI sI sI sI sI sI so so so so so so}", "contract",
-                     s->law->name, "period", day_to_json(s->period.first), "months",
-                     s->period.months, "today", day_to_json(s->month.today), "party",
-                     st->member->party, "name", text_json(st->contact.name), "notices", notices,
-                     "bought_gross_cents", (json_int_t)st->gross[BILL_USED], "sold_net_cents",
-                     (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
-                     (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0,
-                     "credit_cents", balance > 0 ? balance : 0, "being_collected_cents",
-                     (json_int_t)st->member->asked, "used", energy_json(&st->energy[BILL_USED]),
-                     "made", energy_json(&st->energy[BILL_MADE]), "bought",
-                     documents_json(o, st, false), "sold", documents_json(o, st, true), "readings",
-                     readings, "sales", sales_json(o, st->sales));
+    return json_pack(
+        "{ss so si so ss so so sI sI sI sI sI sI so so so so so so}", "contract", s->law->name,
+        "period", day_to_json(s->period.first), "months", s->period.months, "today",
+        day_to_json(s->today), "party", st->member->party, "name", text_json(st->contact.name),
+        "notices", notices, "bought_gross_cents", (json_int_t)st->gross[BILL_USED],
+        "sold_net_cents", (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
+        (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0, "credit_cents",
+        balance > 0 ? balance : 0, "being_collected_cents", (json_int_t)st->member->asked, "used",
+        energy_json(&st->energy[BILL_USED]), "made", energy_json(&st->energy[BILL_MADE]), "bought",
+        documents_json(o, st, false), "sold", documents_json(o, st, true), "readings", readings,
+        "sales", sales_json(o, st->sales));
 }

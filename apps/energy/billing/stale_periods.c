@@ -6,10 +6,9 @@
 #include <time.h>
 
 #include "apps/energy/billing/seller_drafts.h"
+#include "apps/energy/import/community.h"
 #include "base/limits.h"
-#include "base/scoped.h"
 #include "cli/common/record_scan.h"
-#include "clients/core/state_cache.h"
 #include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
@@ -54,9 +53,7 @@ static int32_t end_of(struct seller_period p)
 static void on_closed(void *ctx, struct table_row *row)
 {
     struct search *s = ctx;
-    const struct seller_period p = field_has(row, "months")
-                                       ? seller_period_of(row, "start")
-                                       : (struct seller_period){field_day(row, "period"), 1};
+    const struct seller_period p = seller_period_of(row, "start");
     const bool is_known = s->count > 0 && s->periods[s->count - 1].period.first == p.first;
     const bool is_shown =
         s->shown != NULL && p.first >= s->shown->first && p.first < end_of(*s->shown);
@@ -171,39 +168,17 @@ static err try_community(struct law *law, struct seller_period period, bool *ret
     return e;
 }
 
-static err try_solar(struct law *law, struct seller_period period, bool *ret)
-{
-    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
-    struct rules_out out;
-    struct state_cache *mirror = state_cache_new(law->session, law->programs[0]);
-    const char *args = arena_printf(&a, "{\"period\":\"%s-01\"}", seller_period_text(&a, period));
-    struct law_event event = {.action = bytes_text("close"), .json = bytes_text(args)};
-    err e = law_type_event(law, &event, &a);
-    e = failed(e) ? e : state_cache_try(mirror, law, &event, &a, &out);
-    const bool is_valid = !failed(e) && out.end == RULES_ACCEPTED && !state_cache_filtered(mirror);
-    for (size_t i = 0; is_valid && i < out.row_count; i++) {
-        const struct bytes table = rules_program_table(event.program, out.rows[i].table)->name;
-        *ret |= bytes_equal(table, bytes_text("document"));
-    }
-    state_cache_free(mirror);
-    return e;
-}
-
 static err check_period(struct law *law, struct seller_period period)
 {
     bool is_stale = false;
-    const bool is_community = seller_supports(law);
-    TRY(is_community ? try_community(law, period, &is_stale) : try_solar(law, period, &is_stale));
+    TRY(try_community(law, period, &is_stale));
     if (is_stale) {
         struct arena *a = &law->session->arena;
         const char *text = seller_period_text(a, period);
         complain(EXIT_DONE,
                  "warning: %s has changed since it was billed, and balances lack the difference; "
-                 "close it again with `concordat %s`",
-                 text,
-                 is_community
-                     ? arena_printf(a, "community close %s %s", law->name, text)
-                     : arena_printf(a, "submit %s close --arg period=%s-01", law->name, text));
+                 "close it again with `concordat community close %s %s`",
+                 text, law->name, text);
     }
     return err_ok();
 }
@@ -225,16 +200,10 @@ static err check_periods(struct search *s)
     return err_ok();
 }
 
-static bool is_solar(const struct rules_program *p)
-{
-    return rules_program_event_find(p, bytes_text("close")) != NULL &&
-           program_has_field(p, "closed", "first") && program_has_field(p, "document", "cites");
-}
-
 void stale_periods_warn(struct law *law, const struct seller_period *shown)
 {
     struct search s = {.law = law, .shown = shown};
-    if (!seller_supports(law) && !is_solar(law->programs[0])) {
+    if (!community_is_template(law)) {
         return;
     }
     const err e = check_periods(&s);

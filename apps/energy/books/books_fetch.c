@@ -6,6 +6,7 @@
 #include "apps/common/retention/retention.h"
 #include "apps/energy/billing/payments.h"
 #include "apps/energy/billing/seller.h"
+#include "apps/energy/import/community.h"
 #include "base/limits.h"
 #include "base/require.h"
 #include "clients/core/state_cache.h"
@@ -382,7 +383,7 @@ static err read_tables(struct fetch *f)
     TRY(read_rows(f, "bank_item", NULL, on_order));
     TRY(read_rows(f, "bank_asked", NULL, on_pending_debit));
     TRY(read_rows(f, "reminder", NULL, on_reminder));
-    TRY(payments_read(f->law, &of_all_time, f->source.month, &payments));
+    TRY(payments_read(f->law, &of_all_time, f->arena, &payments));
     f->journal.adjustments = f->adjustments;
     f->journal.payments = payments.list;
     f->journal.payment_count = payments.count;
@@ -537,26 +538,21 @@ static err fetch_once(struct fetch *f)
     return f->query->whole == NULL ? err_ok() : check_totals(f);
 }
 
-err books_fetch(struct law *law, const struct books_query *query, struct bill_month *month,
+err books_fetch(struct law *law, const struct books_query *query, struct arena *a,
                 struct books *ret)
 {
     require(query->whole == NULL || query->options->members.count == 0);
-    if (!seller_supports(law)) {
-        return err_fail(
-            &law->session->why, ERR_INVALID,
-            "%s is not made from the community template; `concordat invoice write` writes its "
-            "bills and journal",
-            law->name);
+    if (!community_is_template(law)) {
+        return community_refuse_other(law);
     }
     for (int attempt = 1;; attempt++) {
         struct fetch f = {.law = law,
                           .query = query,
                           .source = {.session = law->session,
-                                     .month = month,
                                      .newest = law->programs[0],
                                      .local = query->options->local},
-                          .arena = &month->arena,
-                          .index = {.arena = &month->arena},
+                          .arena = a,
+                          .index = {.arena = a},
                           .mirror = state_cache_new(law->session, law->programs[0])};
         f.end = &f.first;
         const err e = fetch_once(&f);

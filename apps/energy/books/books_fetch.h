@@ -23,10 +23,10 @@ err books_parse_period(const char *text, struct arena *a, struct books_range *re
 /* Today in the contract's time zone. */
 int32_t books_today(const struct law *law);
 
-/* The result is in the month's arena. INVALID: another template. DENIED: the profile reads too
+/* The result is in the arena. INVALID: another template. DENIED: the profile reads too
  * little. CONFLICT: the entries do not add up to the ledger's accounts or to their documents.
  * TIMEOUT. The reason is in the session. */
-err books_fetch(struct law *law, const struct books_query *query, struct bill_month *month,
+err books_fetch(struct law *law, const struct books_query *query, struct arena *a,
                 struct books *ret) ERR_MUST_USE;
 
 /* Lets a range without a first day begin at the retention floor. CONFLICT: it begins before. */

@@ -1,8 +1,10 @@
 #include "apps/energy/books/statement.h"
 
 #include "apps/common/letters/letters.h"
+#include "apps/energy/billing/bill_source.h"
 #include "apps/energy/books/books_fetch.h"
 #include "apps/formats/text/day_text.h"
+#include "base/scoped.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
@@ -295,7 +297,7 @@ static err check_recipients(struct letters *l, const struct books *b)
     return err_ok();
 }
 
-static err write_selected(struct letters *l, struct bill_month *month)
+static err write_selected(struct letters *l, struct arena *a)
 {
     const struct bill_options options = {.members = l->to, .local = l->local};
     const struct books_query query = {&options, &l->issuing.list.people, NULL};
@@ -303,10 +305,9 @@ static err write_selected(struct letters *l, struct bill_month *month)
     const char *period_name = "";
     struct books b;
     if (l->selection != NULL) {
-        TRY(books_parse_period(l->selection, &month->arena, &period, &period_name,
-                               &l->session.why));
+        TRY(books_parse_period(l->selection, a, &period, &period_name, &l->session.why));
     }
-    TRY(books_fetch(&l->law, &query, month, &b));
+    TRY(books_fetch(&l->law, &query, a, &b));
     TRY(check_recipients(l, &b));
     if (l->selection != NULL) {
         TRY(books_check_range(&l->law, &b, &period));
@@ -322,7 +323,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
         rules_term_number(law_today(&l->law), bytes_text("smallest_debt"), b.today);
     for (const struct books_party *p = b.parties; p < b.parties + b.party_count; p++) {
         struct statement st = statement_of(p, l->selection == NULL ? NULL : &period, &b);
-        st.entries = without_mistakes(st.entries, &month->arena);
+        st.entries = without_mistakes(st.entries, a);
         st.is_reminder = l->overdue;
         const bool pursued = st.request.overdue > 0 && st.request.overdue >= smallest_debt;
         if (l->overdue ? pursued : st.opening != 0 || st.deposit != 0 || st.entries.count > 0) {
@@ -334,11 +335,8 @@ static err write_selected(struct letters *l, struct bill_month *month)
 
 static err write_statements(struct letters *l)
 {
-    struct bill_month month; /* for its arena */
-    bill_init(&month, 0);
-    const err e = write_selected(l, &month);
-    bill_done(&month);
-    return e;
+    SCOPED(arena) a = arena_empty(BILL_ARENA_MAX);
+    return write_selected(l, &a);
 }
 
 /* It names the producers who have sold to her. */

@@ -45,7 +45,7 @@ class Operation:
     def found(self) -> None:
         self.story.step("Set up a French operation in which the producers sell")
         home = self.story.folder / "lyon"
-        self.run("community", "new", "lyon", "--country=FR", "--template=community",
+        self.run("community", "new", "lyon", "--country=FR",
                  "--seller=producers", "--title=Soleil des Tisseurs", f"--zone={self.zone}",
                  f"--effective={self.month}", f"--fee={sites.FEE}", "--surplus-price=0",
                  f"--monthly-fee={sites.MONTHLY_FEE}", "--no-key", "--strict", "--dir", home)

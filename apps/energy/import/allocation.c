@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/energy/import/community.h"
 #include "base/mem.h"
 #include "rules/model/civil.h"
 
@@ -17,25 +18,6 @@ struct allocation_member {
     int32_t *days; /* owned; those that differ */
     size_t day_count;
 };
-
-static bool has_table(const struct rules_program *program, const char *name)
-{
-    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
-        if (bytes_equal(rules_program_table(program, i)->name, bytes_text(name))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Recognises the solar and community templates, whose shares expected_shares.h computes. */
-static bool has_known_shares(const struct plan *p)
-{
-    const struct rules_program *program = p->law->programs[0];
-    return p->inlet_count == 2 && has_table(program, "interval") &&
-           (has_table(program, "supply") || has_table(program, "allocated")) &&
-           !has_table(program, "key");
-}
 
 static void end_day(struct allocation *a)
 {
@@ -91,7 +73,7 @@ err allocation_add(struct allocation *a, const struct slots *slot, const struct 
     if (a->day != slot->day) {
         end_day(a);
         a->day = slot->day;
-        a->skipped = !has_known_shares(slot->plan);
+        a->skipped = slot->plan->inlet_count != 2 || !community_is_template(slot->plan->law);
         if (a->skipped) {
             return err_ok();
         }
@@ -146,19 +128,15 @@ void allocation_finish(struct allocation *a, struct plan *p)
                     "not read their key in %s/key_part",
                     a->hidden_days, p->law->name);
     }
-    if (a->differing > 0 && has_table(p->law->programs[0], "allocated")) {
+    if (a->differing > 0) {
         plan_notice(p, "the grid operator's allocation differs from the contract's; check the "
                        "members and their first days, or bill its figures with --shares operator");
-    } else if (a->differing > 0) {
-        plan_notice(p,
-                    "the grid operator's allocation differs from the contract's, which bills use; "
-                    "check the members and their first days, or give --ignore-allocation");
     } else if (a->members != NULL) {
         plan_notice(p, "the grid operator's allocation agrees with the contract's");
     } else if (a->skipped) {
         plan_notice(p,
                     "the grid operator's allocation is not compared: %s is not made from the "
-                    "solar template",
+                    "community template",
                     p->law->name);
     }
 }

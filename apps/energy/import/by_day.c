@@ -5,7 +5,6 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "clients/core/row_fields.h"
-#include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
 enum { BODY_RESERVE_BYTES = 4096 }; /* for all that a request holds besides arguments */
@@ -24,10 +23,8 @@ static bool may_send_curves(const struct by_day *d)
 {
     const struct plan_options *options = &d->plan->options;
     const struct recorded_day *r = &d->recorded;
-    const struct bytes term = rules_term_text(d->program, bytes_text("readings_by"), d->day);
     return options->event == NULL && options->arguments.count == 0 &&
            d->day >= rules_program_facts(d->program)->effective && day_event_is_known(d->program) &&
-           !bytes_equal(term, bytes_text("quarter_hour")) &&
            (r->has_curves ? !r->is_collecting : !r->has_quarter_hours);
 }
 

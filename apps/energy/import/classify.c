@@ -87,8 +87,8 @@ static err read_settled(struct import *im, const struct plan_inlet *inlet,
     return settled_read(im->settled, inlet->in, party, e->start_s, ret, ret_count);
 }
 
-/* A reading that confirms a substitute is a change, where the contract keeps the mark. Version
- * 1 of the community template kept none, so there a mark alone does not correct a reading. */
+/* A reading that confirms a substitute is a change, where the contract keeps the mark. A community
+ * may have readings from a version that kept none, so there a new mark alone corrects nothing. */
 static bool differs(const struct import *im, const struct slot_value *v,
                     const struct settled_reading *settled)
 {

@@ -135,33 +135,6 @@ static void describe(const struct comparison *c, const struct dated_meter *meter
 
 /* ---- one day ---- */
 
-static err send_event(const struct comparison *c, struct member_event event, int32_t day,
-                      bool *ret_sent)
-{
-    bool possible = false;
-    *ret_sent = false;
-    if (event.name == NULL) {
-        return err_ok();
-    }
-    TRY(member_list_has_event(c->import, event.name, day, &possible));
-    if (possible) {
-        json_incref(event.args);
-        return member_trial_send(c->trial, event, ret_sent);
-    }
-    if (!event.quiet) {
-        char text[CIVIL_DATE_TEXT_MAX];
-        const char *begins = NULL;
-        TRY(member_list_event_begins(c->import, event.name, day, &begins));
-        find_fault(&c->import->findings, &event.at, bytes_of(text, civil_day_print(day, text)),
-                   "the contract takes this change only from %s; enter the first of a month from "
-                   "then on in 'Price since' or 'Tax since', "
-                   "or upgrade the earlier days with `concordat proposal new upgrades community "
-                   "--repair --effective DATE`",
-                   begins);
-    }
-    return err_ok();
-}
-
 static err send_value(const struct comparison *c, const struct dated_meter *meter, int32_t day,
                       const json_t *value, struct course *course)
 {
@@ -171,7 +144,10 @@ static err send_value(const struct comparison *c, const struct dated_meter *mete
                                  .quiet = course->may_skip && day < c->coming_month};
     bool sent = false;
     err e = c->kind->make_event(meter, day, value, &event);
-    e = failed(e) ? e : send_event(c, event, day, &sent);
+    if (!failed(e) && event.name != NULL) {
+        json_incref(event.args);
+        e = member_trial_send(c->trial, event, &sent);
+    }
     json_decref(event.args);
     course->stopped = !sent && (!event.quiet || event.name == NULL);
     course->skipped |= !sent;
@@ -303,7 +279,9 @@ static err plan_meter(struct comparison *c, struct dated_meter *meter)
                           c->kind->of_producers ? "made" : "used", meter->meter));
     meter->is_new = json_array_size(points) == 0;
     json_decref(points);
-    TRY(c->kind->check(meter, c->kind));
+    if (c->kind->check != NULL) {
+        TRY(c->kind->check(meter, c->kind));
+    }
     TRY(choose_course(c, meter, &course));
     int32_t day = course.first < c->coming_month ? course.first : c->coming_month;
     while (day != NO_DAY && !course.stopped) {

@@ -46,7 +46,7 @@ struct dated_kind {
     err (*make_event)(const struct dated_meter *meter, int32_t day, const json_t *value,
                       struct member_event *event);
     /* Reports what else is doubtful about a meter's rows. */
-    err (*check)(const struct dated_meter *meter, const struct dated_kind *kind);
+    err (*check)(const struct dated_meter *meter, const struct dated_kind *kind); /* optional */
 };
 
 /* Appends events to the import, and to `changes` (member_changes.h) one object for each changed

@@ -1,5 +1,6 @@
 #include "apps/energy/import/import_settling.h"
 
+#include "apps/energy/import/community.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -26,11 +27,9 @@ static err accepts_without_meters(struct import *im, const char *event, int32_t 
 /* The contract is asked, so that its rule is not written here again. */
 err import_day_allocation(struct import *im, int32_t day, enum day_allocation *ret)
 {
-    const struct rules_program *in_force = NULL;
     bool takes_sums = true;
     bool takes_curves = false;
-    TRY(law_in_force(im->law, day, &in_force));
-    if (rules_program_event_find(in_force, bytes_text("allocate_day")) != NULL) {
+    if (community_is_template(im->law)) {
         TRY(accepts_without_meters(im, "allocate", day, &takes_sums));
     }
     if (!takes_sums) {

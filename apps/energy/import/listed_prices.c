@@ -222,5 +222,5 @@ err listed_prices_plan(struct member_trial *t, json_t *changes)
         }
     }
     TRY(dated_values_plan(t, &CONSUMERS, NULL, changes));
-    return m->options.member_terms ? dated_values_plan(t, &PRODUCERS, NULL, changes) : err_ok();
+    return dated_values_plan(t, &PRODUCERS, NULL, changes);
 }

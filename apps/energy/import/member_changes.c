@@ -34,7 +34,7 @@ struct held_meter {
     size_t row_count; /* in the list */
     struct place at;
     struct membership membership;
-    struct spans before, after, listed, by_side[2];
+    struct spans before, after, listed;
     struct held_meter *next;
 };
 
@@ -47,37 +47,14 @@ struct holder {
 struct comparison {
     struct list_import *import;
     struct arena *arena;
-    bool per_meter, dated, remove_missing;
+    const struct member_request *request;
+    bool dated;
     int32_t coming_month; /* from which an admission changes a price */
-    const struct option_values *withdrawn_keys;
-    json_t *rates; /* see member_taxes_prepare */
+    json_t *rates;        /* see member_taxes_prepare */
     struct held_meter *first, *last;
     struct map meters, listed_owners, holders;
     struct map seated; /* the recorded meters without a last day */
 };
-
-bool member_changes_supported(const struct law *law)
-{
-    const struct rules_program *p = law->programs[0];
-    return rules_program_event_find(p, bytes_text("leave")) != NULL &&
-           program_has_field(p, "tariff", "price") &&
-           (list_import_names_meters(law)
-                ? program_has_field(p, "stay", "until") && program_has_field(p, "point", "until")
-                : program_has_field(p, "presence", "inside") &&
-                      program_has_field(p, "producer", "price"));
-}
-
-bool member_changes_take_amounts(const struct law *law)
-{
-    return program_has_field(law_today(law), "meter_price", "price") &&
-           program_has_field(law_today(law), "adjustment", "amount");
-}
-
-bool member_changes_take_terms(const struct law *law)
-{
-    return program_has_field(law->programs[0], "key_part", "share") &&
-           program_has_field(law->programs[0], "meter_tax", "excise");
-}
 
 static struct held_meter *meter_named(struct comparison *c, const char *name)
 {
@@ -88,11 +65,10 @@ static struct held_meter *meter_named(struct comparison *c, const char *name)
     struct held_meter *meter = map_get(&c->meters, bytes_text(party));
     if (meter == NULL) {
         meter = arena_new(c->arena, 1, sizeof *meter);
-        *meter =
-            (struct held_meter){.name = party,
-                                .owner = party,
-                                .at = {.file = c->import->path},
-                                .membership = {.arena = c->arena, .has_current = c->per_meter}};
+        *meter = (struct held_meter){.name = party,
+                                     .owner = party,
+                                     .at = {.file = c->import->path},
+                                     .membership = {.arena = c->arena}};
         (void)map_put(&c->meters, bytes_text(party), meter);
         *(c->last == NULL ? &c->first : &c->last->next) = meter;
         c->last = meter;
@@ -144,28 +120,13 @@ static void on_tariff(void *ctx, struct table_row *row)
     }
 }
 
-static void on_admitted(void *ctx, struct table_row *row)
-{
-    membership_admit(&meter_named(ctx, field_text(row, "meter"))->membership, CIVIL_DAY_MIN);
-}
-
-static void on_presence(void *ctx, struct table_row *row)
-{
-    const int32_t since = field_day(row, "since");
-    membership_set_row(&meter_named(ctx, field_text(row, "meter"))->membership,
-                       (struct span){since, field_true(row, "inside") ? SPAN_NEVER : since});
-}
-
 static err read_ledger(struct comparison *c)
 {
     static const struct {
-        bool per_meter;
         const char *name;
         void (*on_row)(void *ctx, struct table_row *row);
-    } TABLES[] = {{true, "point", on_point},       {true, "stay", on_stay},
-                  {true, "tariff", on_tariff},     {true, "meter_price", on_price},
-                  {false, "member", on_admitted},  {false, "producer", on_admitted},
-                  {false, "presence", on_presence}};
+    } TABLES[] = {
+        {"point", on_point}, {"stay", on_stay}, {"tariff", on_tariff}, {"meter_price", on_price}};
     struct session *s = c->import->session;
     for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
         const struct table_scan scan = {c->import->law->programs[0],
@@ -175,11 +136,7 @@ static err read_ledger(struct comparison *c)
                                         TABLES[i].on_row,
                                         c};
         struct rows rows = {0};
-        if (TABLES[i].per_meter == c->per_meter &&
-            (TABLES[i].on_row != on_price ||
-             program_has_field(c->import->law->programs[0], TABLES[i].name, "price"))) {
-            TRY(rows_for_each(s, &scan, false, &rows));
-        }
+        TRY(rows_for_each(s, &scan, false, &rows));
         if (rows.partial && c->dated) {
             return err_fail(&s->why, ERR_DENIED,
                             "this profile does not read all members; use that of %s",
@@ -230,7 +187,6 @@ static void add_days(struct comparison *c, struct held_meter *meter, const struc
     }
     meter->cancelled |= days.until == days.since;
     spans_add(&meter->listed, days, c->arena);
-    spans_add(&meter->by_side[meter->price != NULL], days, c->arena);
 }
 
 static void report_consumer_with_price(struct comparison *c, const struct place *at,
@@ -293,13 +249,13 @@ static err read_row(struct comparison *c, struct import_row *row)
                    "the list is too large; split it before this row");
         return err_ok();
     }
-    if (c->per_meter && meter->recorded && meter->row_count == 1 && meter->price == NULL &&
+    if (meter->recorded && meter->row_count == 1 && meter->price == NULL &&
         json_get_text_or_null(row->args, "price") != NULL) {
         report_consumer_with_price(c, &row->at, meter->name);
     }
     TRY(keep_later_price(c, meter, row));
     meter->at = row->at;
-    meter->owner = c->per_meter ? json_get_text_or_null(row->args, "owner") : meter->name;
+    meter->owner = json_get_text_or_null(row->args, "owner");
     meter->price = json_get_text_or_null(row->args, "price");
     meter->number = json_get_text_or_null(row->extra, "number");
     (void)map_put(&c->listed_owners, session_text(meter->owner), meter);
@@ -340,7 +296,7 @@ static bool reverses_departure(const struct held_meter *meter)
 
 static void change_listed(struct comparison *c, struct held_meter *meter)
 {
-    if (!c->remove_missing && reverses_departure(meter)) {
+    if (!c->request->remove_missing && reverses_departure(meter)) {
         find_notice(&c->import->findings, &meter->at, bytes_text(meter->name),
                     "the list lacks this meter's recorded last day, so its days stay as they are; "
                     "enter that day, or cancel it with --remove-missing");
@@ -348,17 +304,12 @@ static void change_listed(struct comparison *c, struct held_meter *meter)
         return;
     }
     struct spans wanted = meter->listed;
-    for (size_t i = 0; i < meter->before.count && !c->remove_missing && !meter->cancelled; i++) {
+    for (size_t i = 0; i < meter->before.count && !c->request->remove_missing && !meter->cancelled;
+         i++) {
         if (!spans_overlap(meter->listed, meter->before.items[i])) {
             report_missing(c, meter);
             spans_add(&wanted, meter->before.items[i], c->arena);
         }
-    }
-    if (meter->by_side[0].count > 0 && meter->by_side[1].count > 0 &&
-        spans_first_difference(meter->by_side[0], meter->by_side[1]) != SPAN_NEVER) {
-        find_fault(
-            &c->import->findings, &meter->at, bytes_text(meter->name),
-            "this member's meters have different days; number the rows separately, as 17a and 17b");
     }
     membership_change(&meter->membership, wanted);
 }
@@ -446,7 +397,7 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
                 "days, and import the member list",
                 meter->owner, rival->owner);
         }
-    } else if (c->remove_missing) {
+    } else if (c->request->remove_missing) {
         meter->after = (struct spans){0};
         membership_change(&meter->membership, meter->after);
     } else if (rival != NULL) {
@@ -499,12 +450,11 @@ static json_t *spans_json(struct spans days)
 
 static err add_results(struct comparison *c, const struct held_meter *meter, json_t *changes)
 {
-    const char *owner = c->per_meter ? meter->owner : NULL;
     for (const struct membership_step *s = meter->membership.steps; s != NULL; s = s->next) {
-        json_t *args = s->admits
-                           ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
-                                       "since", day_to_json(s->day))
-                           : json_pack("{ss* so}", "who", owner, "last_day", day_to_json(s->day));
+        json_t *args =
+            s->admits ? json_pack("{ss ss* so}", "owner", meter->owner, "price", meter->price,
+                                  "since", day_to_json(s->day))
+                      : json_pack("{ss so}", "who", meter->owner, "last_day", day_to_json(s->day));
         json_set_text(args, "meter", meter->name);
         TRY(list_import_derive(c->import, meter->at, s->admits ? "admit" : "leave", args));
     }
@@ -521,21 +471,13 @@ static err add_results(struct comparison *c, const struct held_meter *meter, jso
 
 static err plan_amounts(struct comparison *c, struct member_trial *trial, json_t *changes)
 {
-    const struct list_import *m = c->import;
-    const json_t *columns = m->rows[0].extra;
-    if (!m->options.member_terms && json_object_size(c->rates) == 0 &&
-        json_object_get(columns, "consumer_price") == NULL &&
-        json_object_get(columns, "opening_balance") == NULL) {
-        return err_ok();
-    }
+    json_t *moved = c->request->moved_balances;
     TRY(listed_prices_plan(trial, changes));
     TRY(member_taxes_plan(trial, c->rates, changes));
-    if (m->options.member_terms) {
-        TRY(member_keys_plan(trial, c->withdrawn_keys, changes));
-        TRY(member_numbers_plan(trial, changes));
-    }
-    if (json_object_get(columns, "opening_balance") != NULL) {
-        TRY(opening_balances_plan(trial, c->remove_missing, changes));
+    TRY(member_keys_plan(trial, &c->request->withdrawn_keys, changes));
+    TRY(member_numbers_plan(trial, changes));
+    if (json_object_get(c->import->rows[0].extra, "opening_balance") != NULL || moved != NULL) {
+        TRY(opening_balances_plan(trial, c->request->remove_missing, moved, changes));
     }
     return err_ok();
 }
@@ -591,7 +533,7 @@ static err plan_changes(struct comparison *c, json_t *changes)
     }
     plan_holders(c);
     for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
-        if (c->per_meter && meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
+        if (meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
             check_direction(c, meter);
             change_unlisted(c, meter);
         }
@@ -604,13 +546,13 @@ static err plan_changes(struct comparison *c, json_t *changes)
     return plan_on_trial(c, changes);
 }
 
-err member_changes_plan(struct list_import *m, bool remove_missing,
-                        const struct option_values *withdrawn_keys, json_t *changes)
+err member_changes_plan(struct list_import *m, const struct member_request *request,
+                        json_t *changes)
 {
-    if (withdrawn_keys->count > 0 && m->findings.fault_count == 0 &&
-        (!m->options.member_terms || m->row_count == 0)) {
+    if (request->withdrawn_keys.count > 0 && m->findings.fault_count == 0 &&
+        (!m->options.member_dates || m->row_count == 0)) {
         return err_fail(&m->session->why, ERR_INVALID,
-                        "--withdraw-key needs version 3 of the community template, and a list with "
+                        "--withdraw-key needs the community template, and a list with "
                         "at least one meter");
     }
     if (!m->options.member_dates || !bytes_equal(m->event, bytes_text("admit")) ||
@@ -619,10 +561,8 @@ err member_changes_plan(struct list_import *m, bool remove_missing,
     }
     struct comparison c = {.import = m,
                            .arena = &m->arena,
-                           .per_meter = list_import_names_meters(m->law),
                            .dated = json_object_get(m->rows[0].extra, "last_day") != NULL,
-                           .remove_missing = remove_missing,
-                           .withdrawn_keys = withdrawn_keys,
+                           .request = request,
                            .rates = json_object()};
     const err e = plan_changes(&c, changes);
     json_decref(c.rates);

@@ -6,22 +6,19 @@
 
 #include "apps/common/lists/list_import.h"
 
-/* Whether the contract has the tables and events of the community or solar template. */
-bool member_changes_supported(const struct law *law);
-
-/* Whether the version in force also has consumers' own prices and opening balances. */
-bool member_changes_take_amounts(const struct law *law);
-
-/* Whether the newest version also has keys, meters' taxes, prices by time and sellers' numbers. */
-bool member_changes_take_terms(const struct law *law);
+struct member_request {
+    /* Cancels the meters, spans and opening balances that the list lacks, of the members whom it
+     * has. */
+    bool remove_missing;
+    struct option_values withdrawn_keys; /* the first days of keys to take back */
+    json_t *moved_balances;              /* see predecessor.h; may be NULL */
+};
 
 /* Instead of member_list_compare: also appends events to the import, and to `changes` objects
  * {meter, number, field, old, new, since}. For the field `opening_balance`, `meter` is the member,
- * and `old_since` the old day. `remove_missing` cancels the meters, spans and opening balances that
- * the list lacks, of the members whom it has. `withdrawn_keys` has the first days of keys to take
- * back. INVALID: the contract has no keys. DENIED, TIMEOUT. */
-err member_changes_plan(struct list_import *m, bool remove_missing,
-                        const struct option_values *withdrawn_keys, json_t *changes) ERR_MUST_USE;
+ * and `old_since` the old day. INVALID: the contract has no keys. DENIED, TIMEOUT. */
+err member_changes_plan(struct list_import *m, const struct member_request *request,
+                        json_t *changes) ERR_MUST_USE;
 
 void member_changes_print(const json_t *changes);
 

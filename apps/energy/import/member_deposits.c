@@ -61,9 +61,6 @@ static err report_returning(struct member_trial *t, const json_t *refunds, json_
 err member_deposits_report(struct member_trial *t)
 {
     const struct rules_program *program = t->import->law->programs[0];
-    if (!program_has_field(program, "deposit", "held")) {
-        return err_ok();
-    }
     json_auto_t *refunds = json_object();
     json_auto_t *before = json_object();
     json_auto_t *after = json_object();

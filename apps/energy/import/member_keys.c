@@ -67,8 +67,8 @@ static err read_meters(struct keying *k)
     TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &k->points, "point[\"used\"]"));
     JSON_EACH (point, k->points) {
         struct membership *membership = arena_new(arena, 1, sizeof *membership);
-        *membership = (struct membership){
-            .arena = arena, .has_current = true, .admitted = true, .current = span_of(point)};
+        *membership =
+            (struct membership){.arena = arena, .admitted = true, .current = span_of(point)};
         (void)map_put(&k->memberships, bytes_text(member_row_key(point)), membership);
     }
     TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &stays, "stay"));
@@ -328,19 +328,6 @@ static err send_event(struct keying *k, struct member_event event, int32_t day)
 static err send_key(struct keying *k, struct place at, int32_t day, const struct key *key)
 {
     struct list_import *m = k->import;
-    bool possible = false;
-    TRY(member_list_has_event(m, "set_key", day, &possible));
-    if (!possible) {
-        const char *begins = NULL;
-        TRY(member_list_event_begins(m, "set_key", day, &begins));
-        find_fault(
-            &m->findings, &at, bytes_text(day_to_text(&k->import->arena, day)),
-            "the contract has keys only from %s; enter that day or a later one in 'Key since', "
-            "or upgrade the earlier days with `concordat proposal new upgrades community --repair "
-            "--effective DATE`",
-            begins);
-        return err_ok();
-    }
     if (total_of(key) > WHOLE_MILLIONTHS) {
         find_fault(&m->findings, &at, bytes_of(NULL, 0),
                    "the shares from %s add up to %s, with those that other meters keep; lower some "

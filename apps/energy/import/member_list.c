@@ -355,34 +355,6 @@ int64_t member_list_count(struct list_import *m, const struct import_row *row, c
     return json_integer_value(cell);
 }
 
-err member_list_has_event(struct list_import *m, const char *event, int32_t day, bool *ret)
-{
-    const struct rules_program *in_force = NULL;
-    TRY(law_in_force(m->law, day, &in_force));
-    *ret = rules_program_event_find(in_force, bytes_text(event)) != NULL;
-    return err_ok();
-}
-
-err member_list_event_begins(struct list_import *m, const char *event, int32_t day,
-                             const char **ret)
-{
-    char text[CIVIL_DATE_TEXT_MAX] = "-";
-    int32_t earliest = CIVIL_DAY_MAX;
-    for (size_t i = 0; i < m->law->date_count; i++) {
-        const int32_t effective = m->law->dates[i].effective;
-        bool has_event = false;
-        if (effective > day && effective < earliest) {
-            TRY(member_list_has_event(m, event, effective, &has_event));
-        }
-        if (has_event) {
-            earliest = effective;
-            civil_day_print(earliest, text);
-        }
-    }
-    *ret = arena_text(&m->arena, bytes_text(text));
-    return err_ok();
-}
-
 err member_list_first_day(struct list_import *m, int32_t *ret)
 {
     const struct rules_program *earliest = NULL;

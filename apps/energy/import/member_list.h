@@ -45,15 +45,6 @@ const char *member_list_percentage_text(struct list_import *m, int64_t millionth
 /* The whole number in a row's further column; 0 if there is none, or after an error. */
 int64_t member_list_count(struct list_import *m, const struct import_row *row, const char *column);
 
-/* Whether the version in force on that day has the event. DENIED, TIMEOUT. */
-err member_list_has_event(struct list_import *m, const char *event, int32_t day,
-                          bool *ret) ERR_MUST_USE;
-
-/* The first day of the first version after `day` that has the event, for a message: "-" if none is
- * deployed. In the import's arena. DENIED, TIMEOUT. */
-err member_list_event_begins(struct list_import *m, const char *event, int32_t day,
-                             const char **ret) ERR_MUST_USE;
-
 /* The first day of the contract's first version. DENIED, TIMEOUT. */
 err member_list_first_day(struct list_import *m, int32_t *ret) ERR_MUST_USE;
 

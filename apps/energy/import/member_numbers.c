@@ -28,15 +28,7 @@ static json_t *as_text(const json_t *value)
 
 static err change(struct numbering *n, const struct stated *s, const json_t *old)
 {
-    bool possible = false;
     bool accepted = false;
-    TRY(member_list_has_event(n->import, "set_sale_numbers", n->today, &possible));
-    if (!possible) {
-        find_fault(&n->import->findings, &s->at, bytes_of(NULL, 0),
-                   "producers' invoice numbers can be set once version 3 of the template is in "
-                   "force; leave these cells empty until then");
-        return err_ok();
-    }
     const struct member_event event = {
         .at = s->at,
         .name = "set_sale_numbers",

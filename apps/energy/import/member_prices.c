@@ -28,8 +28,7 @@ static void remember(json_t *all, const char *party, const char *since, const ch
 
 static void on_price(void *ctx, struct table_row *row)
 {
-    const char *since = json_array_size(row->keys) > 1 ? field_text(row, "since") : "";
-    remember(ctx, field_text(row, "meter"), since, field_text(row, "price"));
+    remember(ctx, field_text(row, "meter"), field_text(row, "since"), field_text(row, "price"));
 }
 
 static void on_rate(void *ctx, struct table_row *row)
@@ -168,12 +167,6 @@ static err correct_history(struct pricing *p, const struct import_row *row)
         return err_ok();
     }
     const char *first = json_string_value(cell);
-    if (!list_import_names_meters(p->import->law)) {
-        find_notice(
-            &p->import->findings, &row->at, bytes_text(first),
-            "this date is not used; this contract corrects a price for one month at a time");
-        return err_ok();
-    }
     json_t *history = json_object_get(p->prices, json_get_text_or_null(row->args, "meter"));
     const char *since = NULL;
     json_t *old = value_on(history, first);
@@ -194,7 +187,6 @@ static err plan_prices(struct pricing *p)
     struct list_import *m = p->import;
     const struct rules_program *program = m->law->programs[0];
     const struct table_scan scans[] = {
-        {program, "producer", NULL, ROWS_OPTIONAL, on_price, p->prices},
         {program, "tariff", NULL, ROWS_OPTIONAL, on_price, p->prices},
         {program, "taxation", NULL, ROWS_OPTIONAL, on_rate, p->rates},
         {program, "meter_tax", NULL, ROWS_OPTIONAL, on_meter_rate, p->meter_rates},

@@ -6,51 +6,12 @@
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
 
-#define TAX_EVENT "set_meter_tax"
-
 static bool produces(const struct import_row *row)
 {
     return json_object_get(row->args, "price") != NULL;
 }
 
-static bool has_rates_by_meter(const struct list_import *m)
-{
-    return rules_program_event_find(law_today(m->law), bytes_text(TAX_EVENT)) != NULL;
-}
-
-static void report_two_rates(struct list_import *m, const struct import_row *row, const char *owner)
-{
-    find_fault(&m->findings, &row->at, bytes_text(owner),
-               "this member's meters have different VAT rates, but the contract bills one rate "
-               "for a member; upgrade to version 3 of the community template, or number the "
-               "rows separately, as 17a and 17b");
-}
-
 /* ---- rates in the list ---- */
-
-/* The solar template has one rate for all sellers. */
-static err check_single_rate(struct list_import *m)
-{
-    const struct rules_program *program = law_today(m->law);
-    const int32_t effective = rules_program_facts(program)->effective;
-    int32_t today = 0;
-    TRY(member_list_today(m, &today));
-    const int64_t billed =
-        rules_term_number(program, bytes_text("vat"), today < effective ? effective : today);
-    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        const char *rate = json_get_text_or_null(row->extra, "vat_rate");
-        int64_t stated = 0;
-        if (produces(row) && rate != NULL &&
-            (!member_list_millionths(rate, &stated) || stated != billed)) {
-            find_fault(&m->findings, &row->at, bytes_text(rate),
-                       "this contract bills every producer's sales at %s; for a rate of her own, "
-                       "set up a community with `concordat community new NAME --template "
-                       "community --seller producers`, or else empty the cell",
-                       member_list_percentage_text(m, billed));
-        }
-    }
-    return err_ok();
-}
 
 /* `by_owner` gets each member's one rate, or false if her rows state several. */
 static void collect_rates(struct list_import *m, json_t *by_meter, json_t *by_owner)
@@ -78,7 +39,6 @@ static void collect_rates(struct list_import *m, json_t *by_meter, json_t *by_ow
 
 struct preparation {
     struct list_import *import;
-    bool by_meter; /* the version in force has a rate for each meter */
     json_t *rates, *owners_rates, *recorded;
 };
 
@@ -93,16 +53,14 @@ static err prepare_row(struct preparation *p, struct import_row *row)
     const char *meter = member_list_party(m, row, "meter");
     const char *owner = member_list_party(m, row, "owner");
     json_t *owners_rate = json_object_get(p->owners_rates, owner);
-    if (json_is_false(owners_rate) && !p->by_meter) {
-        report_two_rates(m, row, owner);
-    } else if (json_is_false(owners_rate) && json_get_text_or_null(p->rates, meter) == NULL) {
+    if (json_is_false(owners_rate) && json_get_text_or_null(p->rates, meter) == NULL) {
         find_fault(&m->findings, &row->at, bytes_text(owner),
                    "this member's other meters have different VAT rates; state this one's too");
     } else if (owners_rate != NULL && json_get_text_or_null(p->rates, meter) == NULL) {
         json_object_set(p->rates, meter, owners_rate);
     }
     const char *rate = json_get_text_or_null(p->rates, meter);
-    if (!p->by_meter || rate == NULL) {
+    if (rate == NULL) {
         return err_ok();
     }
     if (json_get_text_or_null(row->extra, "tax_since") != NULL &&
@@ -135,14 +93,8 @@ static err prepare_rows(struct preparation *p)
 
 err member_taxes_prepare(struct list_import *m, json_t *rates)
 {
-    if (json_object_get(m->rows[0].extra, "vat_rate") != NULL) {
-        return check_single_rate(m);
-    }
-    struct preparation p = {.import = m,
-                            .by_meter = has_rates_by_meter(m),
-                            .rates = rates,
-                            .owners_rates = json_object(),
-                            .recorded = json_object()};
+    struct preparation p = {
+        .import = m, .rates = rates, .owners_rates = json_object(), .recorded = json_object()};
     const err e = prepare_rows(&p);
     json_decref(p.owners_rates);
     json_decref(p.recorded);
@@ -226,34 +178,8 @@ static err make_event(const struct dated_meter *meter, int32_t day, const json_t
     }
     dated_value_copy(value, "vat_exemption", event->args, "why_exempt");
     dated_value_copy(value, "excise", event->args, "excise");
-    event->name = TAX_EVENT;
+    event->name = "set_meter_tax";
     return e;
-}
-
-/* The admission gives a new meter its own rate from the start, but earlier versions ignore that. */
-static err check_first_month(const struct dated_meter *meter, const struct dated_kind *kind)
-{
-    struct list_import *m = meter->trial->import;
-    int32_t first = 0;
-    bool by_meter = false;
-    json_t *rows = NULL;
-    if (!meter->is_new) {
-        return err_ok();
-    }
-    TRY(member_list_first_day(m, &first));
-    if (meter->first_day > first) {
-        first = civil_day_month(meter->first_day);
-    }
-    TRY(member_list_has_event(m, TAX_EVENT, first, &by_meter));
-    TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
-    if (!by_meter && json_get_text_or_null(member_rows_on(rows, first), "rate") != NULL) {
-        find_fault(&m->findings, &meter->at, session_text(meter->number),
-                   "this meter's VAT rate is not its owner's, and months before version 3 of the "
-                   "template bill one rate for a member; enter a first day in a later month in "
-                   "'Since', or number the rows separately, as 17a and 17b");
-    }
-    json_decref(rows);
-    return err_ok();
 }
 
 static const struct dated_kind TAXES = {.table = "meter_tax",
@@ -264,8 +190,7 @@ static const struct dated_kind TAXES = {.table = "meter_tax",
                                         .read_row = read_row,
                                         .read_value = read_value,
                                         .normalize = normalize,
-                                        .make_event = make_event,
-                                        .check = check_first_month};
+                                        .make_event = make_event};
 
 /* ---- doubtful cells ---- */
 
@@ -364,55 +289,6 @@ static err check_doubtful(struct member_trial *t, const json_t *rates, const jso
     return e;
 }
 
-/* ---- versions with one rate for a member ---- */
-
-/* Whether she has a producing meter without a last day that the list lacks. */
-static bool has_unlisted_meter(const json_t *points, const char *owner, const json_t *rates)
-{
-    bool has = false;
-    JSON_EACH (point, points) {
-        has |= strcmp(json_get_text_or_null(point, "owner"), owner) == 0 &&
-               strcmp(json_get_text_or_null(point, "until"), "9999-12-31") == 0 &&
-               json_object_get(rates, member_row_key(point)) == NULL;
-    }
-    return has;
-}
-
-/* A new meter's rate would replace that of its owner's other meters. */
-static err check_new_meter(struct member_trial *t, const struct import_row *row,
-                           const json_t *points, const json_t *rates)
-{
-    struct list_import *m = t->import;
-    const struct dated_meter meter = {.trial = t,
-                                      .meter = member_list_party(m, row, "meter"),
-                                      .owner = member_list_party(m, row, "owner")};
-    const json_t *rate = json_object_get(rates, meter.meter);
-    json_t *recorded = NULL;
-    if (rate == NULL || !has_unlisted_meter(points, meter.owner, rates)) {
-        return err_ok();
-    }
-    TRY(member_trial_rows(t, MEMBER_RECORDED, &recorded, "point[\"made\", \"%s\"]", meter.meter));
-    json_auto_t *owners = json_object();
-    const err e = read_owners_rate(&meter, MEMBER_RECORDED, CIVIL_DAY_MAX, owners);
-    if (!failed(e) && json_array_size(recorded) == 0 &&
-        !json_equal(json_object_get(owners, "vat_rate"), rate)) {
-        report_two_rates(m, row, meter.owner);
-    }
-    json_decref(recorded);
-    return e;
-}
-
-static err check_new_meters(struct member_trial *t, const json_t *rates)
-{
-    struct list_import *m = t->import;
-    json_auto_t *points = NULL;
-    err e = member_trial_rows(t, MEMBER_PLANNED, &points, "point[\"made\"]");
-    for (size_t i = 0; i < m->row_count - m->derived && !failed(e); i++) {
-        e = check_new_meter(t, &m->rows[i], points, rates);
-    }
-    return e;
-}
-
 err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *changes)
 {
     struct list_import *m = t->import;
@@ -423,12 +299,6 @@ err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *chang
                         "an exemption and an excise belong to the selling meter, so they are not "
                         "used in a consumer's row");
         }
-    }
-    if (!has_rates_by_meter(m) && json_object_size(rates) > 0) {
-        TRY(check_new_meters(t, rates));
-    }
-    if (!m->options.member_terms) {
-        return err_ok();
     }
     TRY(dated_values_plan(t, &TAXES, rates, changes));
     return m->findings.fault_count > 0 ? err_ok() : check_doubtful(t, rates, changes);

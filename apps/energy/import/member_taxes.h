@@ -9,7 +9,7 @@
 
 #include "apps/energy/import/member_trial.h"
 
-/* Before member_list_compare, for any template. Reports the rates that the contract cannot bill,
+/* Before member_list_compare. Reports contradictory rates,
  * gives each admission the rate that it is to apply, and puts each meter's rate into the empty
  * object `rates`. DENIED, TIMEOUT. */
 err member_taxes_prepare(struct list_import *m, json_t *rates) ERR_MUST_USE;

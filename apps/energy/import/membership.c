@@ -104,9 +104,7 @@ void membership_admit(struct membership *m, int32_t since)
     if (m->admitted && since == CIVIL_DAY_MIN) {
         return;
     }
-    if (!m->has_current) {
-        membership_set_row(m, open);
-    } else if (!m->admitted) {
+    if (!m->admitted) {
         m->current = open;
     } else if (since >= m->current.until) {
         membership_set_row(m, m->current);
@@ -120,13 +118,12 @@ void membership_admit(struct membership *m, int32_t since)
 struct spans membership_days(const struct membership *m)
 {
     struct spans days = {0};
-    const int32_t end = m->has_current ? m->current.since : SPAN_NEVER;
     for (size_t i = 0; i < m->rows.count; i++) {
         struct span row = m->rows.items[i];
         if (i + 1 < m->rows.count) {
             row.until = earlier(row.until, m->rows.items[i + 1].since);
         }
-        row.until = earlier(row.until, end);
+        row.until = earlier(row.until, m->current.since);
         spans_add(&days, row, m->arena);
     }
     spans_add(&days, m->current, m->arena);
@@ -141,10 +138,8 @@ static void add_step(struct membership *m, bool admits, int32_t day)
     m->last_step = step;
     if (admits) {
         membership_admit(m, day);
-    } else if (m->has_current) {
-        m->current.until = day + 1;
     } else {
-        membership_set_row(m, (struct span){day + 1, day + 1});
+        m->current.until = day + 1;
     }
 }
 
@@ -165,9 +160,7 @@ static void correct_from(struct membership *m, struct spans wanted, int32_t day)
 {
     const struct span rest = rest_from(wanted, day);
     const bool inside = rest.until > day;
-    if (!m->has_current) {
-        add_step(m, inside, inside ? day : day - 1);
-    } else if (!inside && day >= m->current.since) {
+    if (!inside && day >= m->current.since) {
         add_step(m, false, day - 1);
     } else if (inside && day == m->current.until && day > m->current.since) {
         if (rest.until == SPAN_NEVER) {
@@ -183,7 +176,7 @@ static void correct_from(struct membership *m, struct spans wanted, int32_t day)
 void membership_change(struct membership *m, struct spans wanted)
 {
     require(m->admitted);
-    if (m->has_current && m->rows.count == 0 && wanted.count > 0) {
+    if (m->rows.count == 0 && wanted.count > 0) {
         const int32_t since = wanted.items[0].since;
         if (since != later(m->current.since, SPAN_ALWAYS) && since < m->current.until) {
             add_step(m, true, since);
@@ -207,7 +200,7 @@ void membership_lend_seat(struct membership *m)
     for (const struct membership_step *s = m->steps; s != NULL; s = s->next) {
         leaves |= !s->admits;
     }
-    if (m->has_current && m->current.until == SPAN_NEVER && !leaves) {
+    if (m->current.until == SPAN_NEVER && !leaves) {
         start_span(m, (struct span){later(m->current.since, SPAN_ALWAYS), SPAN_NEVER});
     }
 }

@@ -1,7 +1,7 @@
 /* The days on which a meter takes part, and the `admit` and `leave` events that change them.
  *
- * This models the tables of two templates: `point` and `stay` of community.rules, and `presence` of
- * solar.rules. Neither can delete a row, so a wrong one is overwritten. */
+ * This models the tables `point` and `stay` of community.rules. The contract cannot delete a row,
+ * so a wrong one is overwritten. */
 #ifndef APPS_ENERGY_IMPORT_MEMBERSHIP_H
 #define APPS_ENERGY_IMPORT_MEMBERSHIP_H
 
@@ -37,7 +37,6 @@ struct membership_step {
 
 struct membership {
     struct arena *arena;
-    bool has_current; /* the community template */
     bool admitted;
     struct span current; /* overrides the rows from its first day on */
     struct spans rows;   /* each applies until the next one begins */

@@ -26,7 +26,7 @@ struct member_account {
 struct opening {
     struct member_trial *trial;
     struct list_import *import;
-    json_t *changes;
+    json_t *moved, *changes;
     bool remove_missing;
     int32_t today, floor;
     struct map accounts;
@@ -82,6 +82,12 @@ static bool is_zero(const char *amount)
     return zeros > 0 && amount[zeros] == ' ';
 }
 
+static void append(struct opening *o, struct member_account *account)
+{
+    *(o->last == NULL ? &o->first : &o->last->next) = account;
+    o->last = account;
+}
+
 /* Each of a member's rows may repeat her balance and its day, or leave them out. */
 static err read_row(struct opening *o, const struct import_row *row)
 {
@@ -92,8 +98,11 @@ static err read_row(struct opening *o, const struct import_row *row)
     const int32_t day = member_list_day(m, row, json_object_get(row->extra, "opening_day"), NO_DAY);
     struct member_outcome amount = {.value = cell == NULL ? NULL : NO_AMOUNT};
     if (account->at.line == 0) {
-        *(o->last == NULL ? &o->first : &o->last->next) = account;
-        o->last = account;
+        append(o, account);
+    }
+    if (o->moved != NULL && cell != NULL) {
+        find_fault(&m->findings, &row->at, session_text(cell),
+                   "--balances-from gives all opening balances; empty this cell");
     }
     if (account->at.line == 0 || cell != NULL) {
         account->at = row->at;
@@ -123,6 +132,25 @@ static err read_row(struct opening *o, const struct import_row *row)
         listed->day = day;
     }
     return err_ok();
+}
+
+/* A repeated import keeps the day of the first. The supplier has no row among the meters. */
+static void take_moved(struct opening *o)
+{
+    const char *party = NULL;
+    json_t *amount = NULL;
+    json_object_foreach(o->moved, party, amount)
+    {
+        struct member_account *account = account_of(o, party);
+        if (account->at.line == 0) {
+            account->at.file = o->import->path;
+            append(o, account);
+        }
+        account->listed.amount = json_string_value(amount);
+        if (account->listed.day == NO_DAY && account->recorded == NULL) {
+            account->listed.day = o->today;
+        }
+    }
 }
 
 /* ---- changes ---- */
@@ -202,16 +230,21 @@ static err plan_accounts(struct opening *o)
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
+    take_moved(o);
     for (const struct member_account *a = o->first; a != NULL; a = a->next) {
         TRY(plan_account(o, a));
     }
     return err_ok();
 }
 
-err opening_balances_plan(struct member_trial *t, bool remove_missing, json_t *changes)
+err opening_balances_plan(struct member_trial *t, bool remove_missing, json_t *moved,
+                          json_t *changes)
 {
-    struct opening o = {
-        .trial = t, .import = t->import, .changes = changes, .remove_missing = remove_missing};
+    struct opening o = {.trial = t,
+                        .import = t->import,
+                        .moved = moved,
+                        .changes = changes,
+                        .remove_missing = remove_missing};
     const err e = plan_accounts(&o);
     map_done(&o.accounts);
     return e;

@@ -8,8 +8,9 @@
 #include "apps/energy/import/member_trial.h"
 
 /* Appends events to the import, and to `changes` (member_changes.h). `remove_missing`: empty cells
- * cancel a recorded balance, as 0 does. DENIED, TIMEOUT. */
-err opening_balances_plan(struct member_trial *t, bool remove_missing,
+ * cancel a recorded balance, as 0 does. `moved` (predecessor.h) replaces the column, or is NULL.
+ * DENIED, TIMEOUT. */
+err opening_balances_plan(struct member_trial *t, bool remove_missing, json_t *moved,
                           json_t *changes) ERR_MUST_USE;
 
 #endif

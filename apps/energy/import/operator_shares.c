@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/import_settling.h"
 #include "apps/energy/meter/curve.h"
 #include "base/map.h"
@@ -95,8 +96,7 @@ static err load_substitutes(struct merger *m)
     const struct rules_program *program = m->im->law->programs[0];
     char month[CIVIL_DATE_TEXT_MAX];
     struct rows rows;
-    if (m->month == civil_day_month(m->day) ||
-        !program_has_field(program, "daily", "substitutes")) {
+    if (m->month == civil_day_month(m->day)) {
         return err_ok();
     }
     m->month = civil_day_month(m->day);
@@ -541,8 +541,7 @@ err operator_shares_send(struct import *im)
 
 static bool takes_allocations(const struct plan *p)
 {
-    return rules_program_event_find(p->law->programs[0], bytes_text("allocate")) != NULL &&
-           list_import_names_meters(p->law) && p->inlet_count == 2 &&
+    return community_is_template(p->law) && p->inlet_count == 2 &&
            p->inlets[0].made != p->inlets[1].made && p->inlets[0].in->rosters[0].place.size > 0 &&
            p->inlets[1].in->rosters[0].place.size > 0;
 }

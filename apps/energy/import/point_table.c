@@ -15,8 +15,7 @@ static void on_point(void *ctx, struct table_row *row)
         .name = arena_text(&t->arena, bytes_text(field_text(row, "meter"))),
         .owner = arena_text(&t->arena, bytes_text(field_text(row, "owner"))),
         .produces = strcmp(field_text(row, "side"), "made") == 0,
-        .membership = {
-            .arena = &t->arena, .has_current = true, .admitted = true, .current = span_of(row)}};
+        .membership = {.arena = &t->arena, .admitted = true, .current = span_of(row)}};
     *(t->last == NULL ? &t->first : &t->last->next) = point;
     t->last = point;
     (void)map_put(&t->by_name, bytes_text(point->name), point);

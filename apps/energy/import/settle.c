@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/energy/import/community.h"
 #include "apps/energy/import/settle_causes.h"
 #include "base/progress.h"
 #include "base/require.h"
@@ -16,11 +17,10 @@
 #define SETTLE_EVENT "settle_day"
 
 enum {
-    /* What one step of any version of the contract does at least. */
+    /* What one step of the contract does at least. */
     METERS_PER_COLLECT = 40,
     SLOTS_PER_SHARE = 20,
-    METERS_PER_PRICE = 6,
-    METERS_PER_PRICE_MAX = 10, /* from version 4 on */
+    METERS_PER_PRICE = 10,
     DAY_SLOTS_MAX = 100,
     SHARE_STEPS = DAY_SLOTS_MAX / SLOTS_PER_SHARE,
 
@@ -46,11 +46,6 @@ struct settle_request settle_request_of(struct law *law)
                                    .first = CIVIL_DAY_MIN,
                                    .last = CIVIL_DAY_MAX,
                                    .quiet = law->session->given->json};
-}
-
-static bool has_event(const struct rules_program *program)
-{
-    return rules_program_event_find(program, bytes_text(SETTLE_EVENT)) != NULL;
 }
 
 /* ---- steps ---- */
@@ -97,11 +92,11 @@ static size_t steps_in_round(const struct settle_day *d)
     case SETTLE_SHARE:
         return SHARE_STEPS;
     case SETTLE_QUEUE:
-        return 1 + steps_for(d->meters, METERS_PER_PRICE_MAX);
+        return 1 + steps_for(d->meters, METERS_PER_PRICE);
     case SETTLE_PRICE:
         break;
     }
-    return steps_for(d->next < d->meters ? d->meters - d->next : 0, METERS_PER_PRICE_MAX);
+    return steps_for(d->next < d->meters ? d->meters - d->next : 0, METERS_PER_PRICE);
 }
 
 /* ---- days ---- */
@@ -191,7 +186,7 @@ err settle_list(const struct settle_request *r, struct arena *a, struct settle_d
 {
     struct listing l = {.request = r, .arena = a, .first = r->first, .last = r->last};
     require(r->first <= r->last);
-    if (has_event(r->law->programs[0])) {
+    if (community_is_template(r->law)) {
         TRY(scan(&l, "unsettled", on_unsettled));
         TRY(count_meters(&l, 0));
     }
@@ -482,11 +477,7 @@ static err add_forecast(struct listing *l, const struct settle_forecast *f,
     }
     TRY(count_meters(l, f->new_meters));
     for (const struct settle_day *d = l->days.items; d < l->days.items + l->days.count; d++) {
-        const struct rules_program *in_force = NULL;
-        TRY(law_in_force(law, d->day, &in_force));
-        if (has_event(in_force)) {
-            TRY(batch_add(&batch, d->day, settle_steps_max(d->stage, d->meters)));
-        }
+        TRY(batch_add(&batch, d->day, settle_steps_max(d->stage, d->meters)));
     }
     return batch_flush(&batch);
 }
@@ -496,7 +487,7 @@ err settle_add_unsigned(const struct settle_request *r, const struct settle_fore
 {
     struct arena arena;
     struct listing l = {.request = r, .arena = &arena, .first = r->first, .last = r->last};
-    if (!has_event(r->law->programs[0])) {
+    if (!community_is_template(r->law)) {
         return err_ok();
     }
     arena_init(&arena, DAYS_ARENA);

@@ -212,9 +212,6 @@ const char *invoice_line_name(const struct locale *locale, const struct invoice_
         [ITEM_ENERGY] = SAY_LOCAL_ENERGY, [ITEM_SURPLUS] = SAY_SURPLUS, [ITEM_ENERGY_FEE] = SAY_FEE,
         [ITEM_FIXED_FEE] = SAY_FIXED_FEE, [ITEM_CHARGE] = SAY_CHARGE,   [ITEM_EXCISE] = SAY_EXCISE};
     const char *text = l->text == NULL ? "" : l->text;
-    if (l->producer != NULL) {
-        text = SAID(locale, SAY_FEE_ON, l->producer);
-    }
     const char *name = contact_join_lines(locale->arena, plain_text(locale->arena, text), " ");
     if (name[0] == '\0') {
         name = locale_word(locale, NAMES[l->item]);

@@ -29,7 +29,6 @@ struct invoice_days {
 struct invoice_line {
     enum invoice_item item;
     const char *text;        /* optional; replaces the item's name */
-    const char *producer;    /* optional: on whose energy a fee is charged */
     const char *meter;       /* optional */
     const char *band;        /* optional: of a price by time */
     bool average;            /* the price varied, so `net` is not quite quantity times price */
@@ -75,10 +74,8 @@ struct invoice {
     bool general;       /* of a contract's own tables, so it says nothing about energy */
     bool draft;         /* no number, payment instructions, e-invoice, e-mail or journal entry */
     const char *number; /* "SON-2026-00017" */
-    const char *short_number; /* optional: for file names */
-    const char *corrects;     /* optional: the number of the corrected document */
-    int32_t corrects_issued;  /* optional: its day */
-    const char *new_number;   /* optional: replaces `number`, unless it was issued with that */
+    const char *corrects;    /* optional: the number of the corrected document */
+    int32_t corrects_issued; /* optional: its day */
     int32_t issued, due;
     int32_t first, last;     /* the billing period */
     struct invoice_days own; /* optional: of those, the days of membership */

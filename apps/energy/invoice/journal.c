@@ -18,7 +18,6 @@ static const struct {
     [JOURNAL_OUTPUT_VAT] = {"output-vat", SAY_OUTPUT_VAT},
     [JOURNAL_INPUT_VAT] = {"input-vat", SAY_INPUT_VAT},
     [JOURNAL_VAT_PAID] = {"vat-paid", SAY_VAT_PAID},
-    [JOURNAL_SELLERS_VAT] = {"sellers-vat", SAY_SELLERS_VAT},
     [JOURNAL_EXCISE] = {"excise", SAY_EXCISE},
     [JOURNAL_EXPENSES] = {"expenses", SAY_EXPENSES},
     [JOURNAL_OWN_MONEY] = {"own-money", SAY_OWN_MONEY},
@@ -310,21 +309,7 @@ static enum journal_account line_account(const struct invoice *in, enum invoice_
         [ITEM_ENERGY] = JOURNAL_SALES,    [ITEM_SURPLUS] = JOURNAL_SALES,
         [ITEM_ENERGY_FEE] = JOURNAL_FEES, [ITEM_FIXED_FEE] = JOURNAL_FEES,
         [ITEM_CHARGE] = JOURNAL_CHARGES,  [ITEM_EXCISE] = JOURNAL_EXCISE};
-    if (in->self_billed) {
-        return JOURNAL_PURCHASES;
-    }
-    if (invoice_is_third_party(in) && item != ITEM_EXCISE) {
-        return JOURNAL_MEMBERS; /* owed to the seller, and no income of the community */
-    }
-    return INCOME[item];
-}
-
-static enum journal_account vat_account(const struct invoice *in)
-{
-    if (in->self_billed) {
-        return JOURNAL_INPUT_VAT;
-    }
-    return invoice_is_third_party(in) ? JOURNAL_SELLERS_VAT : JOURNAL_OUTPUT_VAT;
+    return in->self_billed ? JOURNAL_PURCHASES : INCOME[item];
 }
 
 static const char *marked_reverse(const struct locale *locale, const char *text)
@@ -338,11 +323,9 @@ static void post_invoice(struct writer *w, const struct invoice *in)
     const struct invoice_rates rates = invoice_rates(locale->arena, in);
     const int64_t sign = in->self_billed ? 1 : -1;
     post(w, JOURNAL_MEMBERS, -sign * (in->net + in->tax), invoice_kind(locale, in), FIGURE_UNKNOWN);
-    if (in->passes_through || invoice_is_third_party(in)) {
+    if (in->passes_through) {
         w->party = in->seller.party;
         w->name = in->seller.name;
-    }
-    if (in->passes_through) {
         post(w, JOURNAL_MEMBERS, -(in->net + in->tax), invoice_kind(locale, in), FIGURE_UNKNOWN);
         return;
     }
@@ -354,8 +337,8 @@ static void post_invoice(struct writer *w, const struct invoice *in)
              l->reverse ? FIGURE_UNKNOWN : l->rate);
     }
     for (size_t i = 0; i < rates.count; i++) {
-        post(w, vat_account(in), sign * rates.list[i].tax, locale_word(locale, SAY_VAT),
-             rates.list[i].rate);
+        post(w, in->self_billed ? JOURNAL_INPUT_VAT : JOURNAL_OUTPUT_VAT, sign * rates.list[i].tax,
+             locale_word(locale, SAY_VAT), rates.list[i].rate);
     }
     /* Totals that contradict their lines are input, which the command reports. */
     require(w->balance == 0 || !invoice_adds_up(locale->arena, in));

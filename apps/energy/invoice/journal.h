@@ -3,8 +3,8 @@
 #ifndef APPS_ENERGY_INVOICE_JOURNAL_H
 #define APPS_ENERGY_INVOICE_JOURNAL_H
 
-#include "apps/energy/bill/sheets.h"
 #include "apps/energy/invoice/invoice.h"
+#include "apps/formats/text/spreadsheet.h"
 #include "base/err.h"
 
 enum journal_account {
@@ -17,7 +17,6 @@ enum journal_account {
     JOURNAL_OUTPUT_VAT,
     JOURNAL_INPUT_VAT,
     JOURNAL_VAT_PAID,
-    JOURNAL_SELLERS_VAT, /* collected as their agent */
     JOURNAL_EXCISE,
     JOURNAL_EXPENSES,  /* the bank's fees, and what else the community spends for itself */
     JOURNAL_OWN_MONEY, /* what it receives for itself, or moves to another of its accounts */

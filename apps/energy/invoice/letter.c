@@ -343,8 +343,7 @@ static void put_payment(struct document *d, const struct invoice *in)
         }
     } else if (payable > 0) {
         put_own_debt(d, in);
-    } else if ((in->agent != NULL && !in->passes_through) || in->earlier < 0 ||
-               (payable == 0 && in->replaced_on != 0)) {
+    } else if (in->earlier < 0 || (payable == 0 && in->replaced_on != 0)) {
         /* she may owe on other invoices */
         sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
                         locale_money(&d->locale, -payable));
@@ -407,9 +406,6 @@ static void put_usage(struct document *d, const struct invoice *in)
 static void put_small_print(struct document *d, const struct invoice *in)
 {
     const char *note = exemption_other_note(d->locale.arena, in);
-    if (in->agent != NULL && !in->passes_through && invoice_payable(in) > 0) {
-        document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_COLLECTS_FOR_ALL, d->sender.name));
-    }
     /* The note may have served as the reason for an exemption. */
     if (in->reasons_by_line ? strstr(invoice_exemption(&d->locale, in), note) == NULL
                             : !in->self_billed) {
@@ -419,7 +415,7 @@ static void put_small_print(struct document *d, const struct invoice *in)
         document_text(d, STYLE_SMALL, is_named ? SAID(&d->locale, LABEL_PAIR, seller, note) : note);
     }
     document_text(d, STYLE_SMALL, profile_printed_notes(&d->locale, in));
-    if (!in->passes_through && (in->self_billed || invoice_is_third_party(in))) {
+    if (in->self_billed) {
         document_text(d, STYLE_SMALL, SAID(&d->locale, SAY_ISSUED_FOR, d->sender.name));
     }
 }

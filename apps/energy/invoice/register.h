@@ -3,8 +3,8 @@
 #ifndef APPS_ENERGY_INVOICE_REGISTER_H
 #define APPS_ENERGY_INVOICE_REGISTER_H
 
-#include "apps/energy/bill/sheets.h"
 #include "apps/energy/invoice/invoice.h"
+#include "apps/formats/text/spreadsheet.h"
 
 struct sheet register_documents(const struct invoice *all, size_t count,
                                 const struct locale *locale);

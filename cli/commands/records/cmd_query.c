@@ -7,11 +7,9 @@
 
 #include "base/hex.h"
 #include "cli/commands/records/personal_data.h"
-#include "cli/common/applications.h"
 #include "cli/common/filled_reply.h"
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
-#include "cli/common/replacement.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "clients/core/conditions.h"
@@ -136,8 +134,7 @@ static err bound_given(struct session *s, const char *option, const struct rows_
     return err_ok();
 }
 
-static err rows_page(struct session *s, struct rows_request *q, uint64_t *limit, bool *found,
-                     bool *filtered)
+static err rows_page(struct session *s, struct rows_request *q, uint64_t *limit, bool *filtered)
 {
     struct bytes answer;
     struct rows_reply *r;
@@ -153,25 +150,9 @@ static err rows_page(struct session *s, struct rows_request *q, uint64_t *limit,
     for (size_t i = 0; i < r->row_count; i++) {
         printf("%.*s\n", TEXT(r->rows[i].json));
     }
-    *found = *found || r->row_count > 0;
     *limit -= r->row_count < *limit ? r->row_count : *limit;
     if (!session_next_page(s, r->next_page_token)) {
         *limit = 0;
-    }
-    return err_ok();
-}
-
-static err check_replaced_table(struct session *s, const struct rows_request *q, bool found)
-{
-    const uint8_t *bracket = memchr(q->place.data, '[', q->place.size);
-    const size_t size = bracket == NULL ? q->place.size : (size_t)(bracket - q->place.data);
-    const struct replacement_read read = {.contract = q->contract,
-                                          .name = bytes_of(q->place.data, size),
-                                          .answer = found ? REPLACEMENT_ANSWER_FOUND
-                                                          : REPLACEMENT_ANSWER_EMPTY};
-    const struct applications *apps = applications_of(s->given);
-    for (size_t i = 0; apps != NULL && apps->replacements[i] != NULL; i++) {
-        TRY(replacement_check(s, apps->replacements[i], &read));
     }
     return err_ok();
 }
@@ -185,11 +166,10 @@ static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
         TRY(conditions_add(q, given_each(s->given, "where", i), &s->profile.arena, &s->why));
     }
     bool filtered = false;
-    bool found = false;
     while (limit > 0) {
-        TRY(rows_page(s, q, &limit, &found, &filtered));
+        TRY(rows_page(s, q, &limit, &filtered));
     }
-    return check_replaced_table(s, q, found);
+    return err_ok();
 }
 
 static int run_rows(const struct given *g)

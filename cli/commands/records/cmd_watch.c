@@ -8,9 +8,7 @@
 #include "base/hex.h"
 #include "cli/commands/records/personal_data.h"
 #include "cli/commands/records/posting_list.h"
-#include "cli/common/applications.h"
 #include "cli/common/query_options.h"
-#include "cli/common/replacement.h"
 #include "cli/common/show.h"
 #include "clients/core/contract_fetch.h"
 #include "proto/chunks.h"
@@ -51,7 +49,6 @@ struct watching {
     json_t *collected;                 /* not NULL: entries go here instead of being printed */
     bool filtered;                     /* a reply was, and the notice is printed */
     bool pruned;                       /* records were skipped */
-    bool action_seen[WATCH_ITEMS_MAX]; /* for each action of the filter */
     bool done, heard; /* heard: the node has answered, if only that there is nothing new */
     enum client_end end;
     size_t turned_away; /* so often in a row; an officer's own node may yet take it */
@@ -105,9 +102,6 @@ static void print_entry(const struct watch_entry *w, const uint8_t digest[32], b
 
 static void take_entry(struct watching *w, const struct watch_entry *entry)
 {
-    for (size_t i = 0; i < w->asked.action_count; i++) {
-        w->action_seen[i] |= bytes_equal(w->asked.actions[i], entry->action);
-    }
     if (w->version != 0 && entry->contract_version != w->version) {
         return;
     }
@@ -335,65 +329,6 @@ static int check_postings(const struct watching *w)
     return EXIT_DONE;
 }
 
-static bool is_action_given(const struct given *g, const char *action)
-{
-    for (size_t i = 0; given_each(g, "action", i) != NULL; i++) {
-        if (strcmp(given_each(g, "action", i), action) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static err check_replaced_action(struct watching *w, const struct replaced_form *r, size_t index)
-{
-    const struct given *g = w->s->given;
-    struct replacement_read read = {.name = w->asked.actions[index], .is_event = true};
-    if (given_has(g, "follow")) {
-        read.answer = REPLACEMENT_ANSWER_AWAITED;
-    } else {
-        read.answer = w->action_seen[index] ? REPLACEMENT_ANSWER_FOUND : REPLACEMENT_ANSWER_EMPTY;
-    }
-    if (!given_has(g, "contract")) {
-        return replacement_check(w->s, r, &read);
-    }
-    for (size_t i = 0; given_each(g, "contract", i) != NULL; i++) {
-        read.contract = bytes_text(given_each(g, "contract", i));
-        TRY(replacement_check(w->s, r, &read));
-    }
-    return err_ok();
-}
-
-/* Whoever also asks for the newer event knows of both forms. */
-static err check_replaced_actions(struct watching *w)
-{
-    const struct given *g = w->s->given;
-    const struct applications *apps = applications_of(g);
-    if (apps == NULL) {
-        return err_ok();
-    }
-    for (const struct replaced_form *const *r = apps->replacements; *r != NULL; r++) {
-        if (is_action_given(g, (*r)->new_event)) {
-            continue;
-        }
-        for (size_t i = 0; given_each(g, "action", i) != NULL; i++) {
-            TRY(check_replaced_action(w, *r, i));
-        }
-    }
-    return err_ok();
-}
-
-static err print_records(struct watching *w, uint64_t deadline_ns)
-{
-    if (given_has(w->s->given, "follow")) {
-        TRY(check_replaced_actions(w));
-        return follow(w, deadline_ns);
-    }
-    TRY(follow(w, deadline_ns));
-    /* If standard output is closed, the stream is still open, and nobody reads the answer. */
-    return w->done ? check_replaced_actions(w) : err_ok();
-}
-
 static int run(const struct given *g)
 {
     struct session s;
@@ -423,7 +358,7 @@ static int run(const struct given *g)
     if (!failed(e) && given_has(g, "postings") && !g->json) {
         posting_list_print_header();
     }
-    e = failed(e) ? e : print_records(&w, deadline_s * NS_PER_S);
+    e = failed(e) ? e : follow(&w, deadline_s * NS_PER_S);
     if (failed(e)) {
         return session_fail(&s, e);
     }

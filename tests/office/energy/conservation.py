@@ -36,8 +36,7 @@ def recorded(role):
             if pair:
                 energy, share = map(mwh_of, pair.split("/"))
                 yield (date.fromisoformat(day), n), side, meter, energy, share, False
-    listed = role.run("row", "list", CONTRACT, "reading", codes=(0, 1))
-    assert listed.returncode == 0 or "readings_by" in listed.stderr, listed.stderr
+    listed = role.run("row", "list", CONTRACT, "reading")
     for line in map(json.loads, listed.stdout.splitlines()):
         (start, side, meter), row = line["key"], line["row"]
         time = datetime.datetime.fromisoformat(start)

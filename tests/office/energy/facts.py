@@ -50,7 +50,6 @@ class Setting:
     first_number: int
     bank: Habits
     weather: int  # the seed of the readings
-    upgrade: date | None  # until then the community runs release 0.3.0
     seller: str = "community"
     schedules: tuple = ()
     roof_rates: tuple | None = None  # the VAT of each of ROOFS, unless their owners' applies
@@ -426,26 +425,22 @@ SHARING_FREQUENCIES = {
 
 def invent_setting(draw, args):
     period_months = draw.choice([1, 3])
-    start = date(2027, 1 if args.upgrade else draw.choice([1, 4, 10]), 1)
+    start = date(2027, draw.choice([1, 4, 10]), 1)
     return Setting(
         start=start, months=args.months, shares=draw.choice(["ledger", "operator"]),
         period_months=period_months, window_months=draw.choice([14, 7 if args.sparse else 4]),
         carry_credit=draw.random() < 0.7,
         terms={name: draw.choice(values) for name, values in TERMS.items()},
-        first_number=1 if args.upgrade else draw.choice([1, 214, 9990]),
+        first_number=draw.choice([1, 214, 9990]),
         bank=Habits(draw.choice(["fr", "nl", "de", "at", "bare"]), draw.randrange(10**6),
                     calm=months_after(start, args.months + 1)),
-        weather=draw.randrange(10**6),
-        upgrade=date(2027, 7, VISIT_DAY + 1) if args.upgrade else None)
+        weather=draw.randrange(10**6))
 
 
 def with_sharing_terms(setting):
-    """Release 0.3.0 has neither other sellers nor rates by meter."""
     draw = random.Random(setting.weather)
     setting = dataclasses.replace(
         setting, schedules=draw.choice([(), ("home",), ("spot",), ("home", "spot")]))
-    if setting.upgrade:
-        return setting
     has_years = setting.start.month == 1 and setting.months % 12 == 0 and setting.window_months > 12
     return dataclasses.replace(
         setting, seller=draw.choice(SELLERS),
@@ -460,15 +455,6 @@ def is_possible(episode, setting, producers_sell):
         isinstance(fact, OwnVat) and fact.side == "made"
         and (setting.roof_rates or producers_sell and fact.rate == REVERSE_CHARGE)
         for fact in (episode.fact, episode.mistake))
-
-
-def before_upgrade(episode, upgrade):
-    """Release 0.3.0 is told only prices, charges and readings. The rest waits for its successor."""
-    fact = episode.fact or episode.mistake
-    if isinstance(fact, (Charge, Misreading, Incident)) or (
-            isinstance(fact, Term) and fact.name in ("energy", "fee", "per_month", "surplus")):
-        return episode
-    return dataclasses.replace(episode, heard=max(episode.heard, upgrade))
 
 
 def occurrences(inventor, frequencies):
@@ -490,6 +476,4 @@ def invent(draw, args):
     episodes += occurrences(inventor, {Inventor.misreading: 6})  # each corrects a single meter
     producers_sell = setting.seller == "producers" or not keeps_seller
     episodes = [episode for episode in episodes if is_possible(episode, setting, producers_sell)]
-    if setting.upgrade:
-        episodes = [before_upgrade(episode, setting.upgrade) for episode in episodes]
     return Story(setting, (*episodes, *at_the_bank))

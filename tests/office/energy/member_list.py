@@ -129,14 +129,14 @@ class MemberList:
         self.key_days.difference_update(withdrawn)
         return [f"--withdraw-key={since}" for since in withdrawn]
 
-    def admissions(self, world, today, dated):
+    def admissions(self, world, today):
         """The file with today's people and meters, and the values that it had."""
         rows = self.holdings(world)
         for row in rows:
             first = wanted_values(world, row.site, row.since or date.min)
             self.values.setdefault(row[:2], {date.min: Values(
                 fixed_price(first.price) if row.site in ROOFS else None, first.rate)})
-        return self.text(world, rows, today, dated)
+        return self.text(world, rows, today)
 
     def corrections(self, world, today, months):
         """The files to import next, with their options. `months` are those that can be changed."""
@@ -146,7 +146,7 @@ class MemberList:
             options = self.enter_next_key(world, months[0])
             if not changed and options is None:
                 break
-            yield self.text(world, rows, today, True), options or []
+            yield self.text(world, rows, today), options or []
 
     def meter_cells(self, row):
         since, values = max(self.values[row[:2]].items())
@@ -165,9 +165,9 @@ class MemberList:
         return cells | {"Share": share and f"{share / 10**4:.4f} %", "Rank": rank,
                         "Rounds": key.rounds, "Key since": None if since == date.min else since}
 
-    def text(self, world, rows, today, dated):
+    def text(self, world, rows, today):
         out = io.StringIO()
-        table = csv.DictWriter(out, COLUMNS + DATED_COLUMNS * dated, delimiter=";",
+        table = csv.DictWriter(out, COLUMNS + DATED_COLUMNS, delimiter=";",
                                extrasaction="ignore")
         table.writeheader()
         for role in payers.ORGANISER, SUPPLIER, payers.TAX_OFFICE:

@@ -48,7 +48,6 @@ class Office:
         self.clerk = Clerk(self.bank, self.manager, self.manager, [f"{CONTRACT}/at_bank"],
                            self.payers.senders, [f"--fees={MANAGER}"])
         self.members = MemberList(self.clerk.listed)
-        self.use_release(current=self.setting.upgrade is None)
         # What it has told the product so far.
         self.list_text = None
         self.terms = {name: {self.setting.start: value}
@@ -68,11 +67,6 @@ class Office:
     def today(self):
         return self.town.today
 
-    def use_release(self, current):
-        """Release 0.3.0 has no directory, and reads no status reports."""
-        self.current, self.bank.plain = current, not current
-        self.clerk.options = [] if current else ["--people=members.csv"]
-
     def submit(self, event, **args):
         self.manager.do("submit", CONTRACT, event, "--as", MANAGER,
                         *(f"--arg={name}={value}" for name, value in args.items()))
@@ -86,7 +80,7 @@ class Office:
         return [month for month in self.setting.month_list()
                 if self.is_correctable(month) and month <= coming]
 
-    # ---- founding and upgrade ----
+    # ---- founding ----
 
     def found(self):
         s = self.setting
@@ -100,35 +94,17 @@ class Office:
         self.manager.run("community", "new", "au", "--dir=.", "--no-key", "--country=AT",
                          "--title=Au", "--grid=au.grid", f"--effective={s.start}",
                          f"--shares={s.shares}",
-                         *["--template=community", f"--seller={s.seller}"] * self.current)
+                         f"--seller={s.seller}")
         self.town.council.run("proposal", "new", "contract", self.manager.home / "au.rules")
-        if self.current:
-            self.deploy_directory()
-            self.submit("set_first_number", side="used", first=s.first_number)
-        self.tell_agreements()
-
-    def deploy_directory(self):
         self.town.council.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
-
-    def upgrade(self, build):
-        """As the guide "Keep the books" says for a community of release 0.3."""
-        self.town.install(build)
-        self.town.council.run("proposal", "new", "upgrades", "community", "--repair",
-                              f"--effective={self.setting.start}")
-        self.deploy_directory()
-        self.use_release(current=True)
-        self.declared = self.today.replace(day=1)
-        self.charges = dict.fromkeys(self.charges)  # submitted again, they follow the VAT rate
-        self.tell_members()
-        for period in self.settled:
-            self.print_bills(period_text(period, self.setting.period_months))
+        self.submit("set_first_number", side="used", first=s.first_number)
+        self.tell_agreements()
 
     # ---- news ----
 
     def tell_agreements(self):
         """Schedules come first, so that no day waits for its prices."""
-        if self.current:
-            self.prices.tell_schedules()
+        self.prices.tell_schedules()
         self.tell_terms()
         self.tell_seller()
         self.tell_members()
@@ -137,15 +113,15 @@ class Office:
     def import_members(self, text, options=()):
         (self.manager.home / "members.csv").write_text(text, "utf-8")
         self.manager.do("community", "import", "members", CONTRACT, "members.csv", *options,
-                        *["--register", "--remove-missing"] * self.current)
+                        "--register", "--remove-missing")
         self.list_text = text
-        self.has_adjusted = self.current  # opening balances
+        self.has_adjusted = True  # opening balances
 
     def tell_members(self):
-        text = self.members.admissions(self.world, self.today, self.current)
+        text = self.members.admissions(self.world, self.today)
         if text != self.list_text:
             self.import_members(text)
-        months = self.open_months() if self.current else []
+        months = self.open_months()
         for text, options in self.members.corrections(self.world, self.today, months):
             self.import_members(text, options)
             self.counts["lists that withdraw a key"] += bool(options)
@@ -301,8 +277,7 @@ class Office:
     def print_bills(self, period):
         """Returns {number: (party, cents requested, payment reference)}."""
         folder = self.manager.home / "bills"
-        people = [] if self.current else ["--people=members.csv"]
-        bills = self.manager.do("invoice", "write", CONTRACT, period, "--lang=de", *people,
+        bills = self.manager.do("invoice", "write", CONTRACT, period, "--lang=de",
                                 "--out", folder, "--xml", folder)
         requests = {}
         for bill in bills:
@@ -314,8 +289,6 @@ class Office:
                 reference = re.search("PaymentReference>(.*?)<", xmls[number])
                 requests[number] = (party_of(bill["party"]), document["payable_cents"],
                                     reference[1] if reference else number)
-                if not self.current:
-                    continue
                 if number not in self.records.pdfs and self.is_correctable(
                         self.records.documents[number].period):
                     checks.exemptions_are_printed(self, document)
@@ -403,7 +376,7 @@ class Office:
                    if payment.cents > 0]
         checks.expect(self, "a member has one debit", sorted(debited), sorted(set(debited)))
         payouts = [payment for batch in batches for payment in batch.payments if payment.cents < 0]
-        if payouts and self.current:
+        if payouts:
             payees = [payers.party_of(payment.iban) for payment in payouts]
             for payment, party, cents in zip(payouts, payees, self.records.wallets(payees)):
                 check_payee(self.bank, payment, self.written_off[party] - cents, self.today)

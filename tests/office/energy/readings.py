@@ -45,7 +45,7 @@ class Readings:
         return ("--event=metering",) * self.comes(month, "by the quarter-hour")
 
     def comes(self, month, how):
-        return (self.office.current and month not in self.imported
+        return (month not in self.imported
                 and bool(self.office.world.all(facts.Delivery, month=month, how=how)))
 
     def listed(self):
@@ -58,7 +58,7 @@ class Readings:
             of_month = {slot: slots[slot] for slot in grid.slots_of(month) if slot in slots}
             steps = [step for step in grid.STEPS if step <= self.grid.resolution(month)]
             for number in sorted(numbers):
-                step = self.draw.choice(steps) if office.current else 15
+                step = self.draw.choice(steps)
                 if lines := list(curve_files.lines(of_month, number, step)):
                     names.append(f"readings-{month:%Y-%m}-{number}.csv")
                     (self.role.home / names[-1]).write_text("\n".join([curve_files.HEADER, *lines]))
@@ -68,7 +68,7 @@ class Readings:
     def corrected_meters(self, month, state):
         """The meters whose files are enough to correct a month; empty if it needs all."""
         before = self.imported.get(month)
-        if not self.office.current or before is None or before[1:] != state[1:]:
+        if before is None or before[1:] != state[1:]:
             return set()
         return changed_meters(before[0], state[0]) & self.listed()
 

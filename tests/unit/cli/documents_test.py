@@ -112,7 +112,7 @@ def read_list(path):
 
 def bill(invoices, *options, people=PEOPLE, **more):
     Path("invoices.json").write_text(json.dumps(invoices), "utf-8")
-    return run("bin/driver", "invoice", "write", "invoices.json", "2026-07", "--people",
+    return run("bin/driver", "invoice", "write", "invoices.json", "2026-07",
                write_list("people.csv", people), *options, **more)
 
 

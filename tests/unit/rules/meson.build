@@ -83,7 +83,7 @@ test(
   ),
   args: files(
     '../../../contracts/care.rules', '../../../contracts/local.rules',
-    '../../../contracts/market.rules', '../../../contracts/solar.rules',
+    '../../../contracts/market.rules', '../../../contracts/released/0.6/solar.rules',
     '../../../contracts/transfer.rules',
   ),
   suite: 'unit',

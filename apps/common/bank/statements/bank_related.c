@@ -1,5 +1,6 @@
 #include "apps/common/bank/statements/bank_related.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -112,6 +113,28 @@ void bank_related_warn(const struct bank_related *first, const struct sepa_holde
     }
 }
 
+/* A member number gives her another name in each contract, as in OLD.m17 and NEW.m17. It is the
+ * same person if the mandate or the IBAN is the same too. */
+static struct sepa_holder as_known_in(const struct bank_related *r, const char *contract,
+                                      const struct sepa_holder *account)
+{
+    struct sepa_holder known = *account;
+    char party[2 * PARTY_SIZE];
+    const size_t size = strlen(contract);
+    if (strncmp(account->party, contract, size) != 0 || account->party[size] != '.' ||
+        listed_in(r, account->party) != NULL) {
+        return known;
+    }
+    snprintf(party, sizeof party, "%s%s", r->tables.law.name, account->party + size);
+    const struct sepa_holder *listed = listed_in(r, party);
+    if (listed != NULL &&
+        (strcmp(listed->iban, account->iban) == 0 ||
+         (account->mandate[0] != '\0' && strcmp(listed->mandate, account->mandate) == 0))) {
+        known.party = listed->party;
+    }
+    return known;
+}
+
 static err find_hold(struct bank_related *r, const struct sepa_holder *account, bool collects,
                      const struct match_order **ret)
 {
@@ -135,11 +158,13 @@ static err find_hold(struct bank_related *r, const struct sepa_holder *account, 
 
 /* Sets *ret if a return or rejection has ended this account or, for a direct debit, stops this
  * mandate. */
-static err add_holds(struct bank_related *first, const struct sepa_holder *account, bool collects,
+static err add_holds(struct bank_related *first, const char *contract,
+                     const struct sepa_holder *account, bool collects,
                      const struct match_order **ret, struct errtext *reterr)
 {
     for (struct bank_related *r = first; r != NULL && *ret == NULL; r = r->next) {
-        const err e = find_hold(r, account, collects, ret);
+        const struct sepa_holder known = as_known_in(r, contract, account);
+        const err e = find_hold(r, &known, collects, ret);
         if (failed(e)) {
             *reterr = r->tables.session.why;
             return e;
@@ -149,11 +174,13 @@ static err add_holds(struct bank_related *first, const struct sepa_holder *accou
 }
 
 /* Counts their direct debits under this mandate. */
-static err add_uses(struct bank_related *first, const struct sepa_holder *account,
-                    struct mandate_life *life, struct errtext *reterr)
+static err add_uses(struct bank_related *first, const char *contract,
+                    const struct sepa_holder *account, struct mandate_life *life,
+                    struct errtext *reterr)
 {
     for (struct bank_related *r = first; r != NULL; r = r->next) {
-        const err e = bank_mandate_add_use(&r->history, account, life);
+        const struct sepa_holder known = as_known_in(r, contract, account);
+        const err e = bank_mandate_add_use(&r->history, &known, life);
         if (failed(e)) {
             *reterr = r->tables.session.why;
             return e;
@@ -173,12 +200,12 @@ err bank_related_find_stop(struct bank_history *h, struct bank_related *first,
                               .held_here = past.hold != NULL,
                               .is_doubtful = past.hold != NULL && !past.is_certain,
                               .unexplained = past.unexplained};
-    TRY(add_holds(first, account, batch->collects, &ret->hold, why));
+    TRY(add_holds(first, h->tables->law.name, account, batch->collects, &ret->hold, why));
     ret->is_old = ret->hold == NULL && batch->collects &&
                   batch->due > sepa_mandate_last_day(account->signed_day);
     if (ret->is_old) {
         TRY(bank_mandate_life(h, account, batch, &ret->life));
-        TRY(add_uses(first, account, &ret->life, why));
+        TRY(add_uses(first, h->tables->law.name, account, &ret->life, why));
         ret->lapsed = batch->due > ret->life.last_day;
     }
     return err_ok();

@@ -285,7 +285,7 @@ def exports(e):
         public += base64.b64decode(part["data"])
     for name in INSTITUTIONS:
         path = e.folder / f"{name}.bel"
-        report = json.loads(e.run("ledger", "export", path, "--node", name, "--json"))
+        report = json.loads(e.run("export", path, "--node", name, "--json"))
         assert [one["box"] for one in report["discarded"]] == ["social.box"] * 4
         assert path.read_bytes() == public and report["counted"] == len(VOTES)
     fails("exists", e.run, "export", path)

@@ -20,7 +20,7 @@ day = datetime.date.fromisoformat
 
 
 def books(c, *more):
-    return c.lines("community", "report", c.contract, "--people", c.list, *more)[0]
+    return c.lines("community", "report", c.contract, *more)[0]
 
 
 def accounts(report):
@@ -36,13 +36,13 @@ def letters(c, *more):
     """The PDF files by party."""
     out = c.home / "letters"
     shutil.rmtree(out, ignore_errors=True)
-    c.run("letter", "write", "statement", c.contract, "--people", c.list, "--lang=en", "--out", out,
+    c.run("letter", "write", "statement", c.contract, "--lang=en", "--out", out,
           *more)
     return {path.stem.rsplit("-", 1)[1]: path.read_bytes() for path in out.glob("*.pdf")}
 
 
 def dues(c, party):
-    [answer] = c.lines("dues", "show", c.contract, party, "--people", c.list)
+    [answer] = c.lines("dues", "show", c.contract, party)
     return answer["cases"][0]
 
 
@@ -54,7 +54,7 @@ def bank_entries(c):
     statement = bank.write(str(c.home / "bank.camt"))
 
     def book(*more):
-        return c.lines("bank", "import", c.contract, statement, "--people", c.list,
+        return c.lines("bank", "import", c.contract, statement,
                        "--fees", c.manager, *more)[0]
 
     def steps(*more):
@@ -68,7 +68,7 @@ def bank_entries(c):
           [[("undone", c.party(4), "-50.00 EUR")], [], []], "--undo takes it out once, for good")
     table = c.home / "bank.csv"
     table.write_text(f"Date,Amount,Text\n2023-02-02,50.00,{c.party(4)}\n")
-    done = c.run("bank", "import", c.contract, table, "--people", c.list, "--json",
+    done = c.run("bank", "import", c.contract, table, "--json",
                  "--column=date=Date", "--column=amount=Amount", "--column=text=Text", "--dry-run",
                  code=(0, 1))
     equal(json.loads(done.stdout)["booked"], [], "another format does not book it again")
@@ -111,7 +111,7 @@ def warnings_to_close_again(c):
     commands = (("community", "report", c.contract),
                 ("bank", "export", c.contract, "--due", DUE, "--dry-run"))
     remedy = f"close it again with `concordat community close {c.contract} 2022-Q4`"
-    return [remedy in c.run(*command, "--people", c.list).stderr for command in commands]
+    return [remedy in c.run(*command).stderr for command in commands]
 
 
 def corrected_rate(c):
@@ -141,12 +141,12 @@ def corrected_rate(c):
 
 def announced_debits(c):
     def exported(due, *more):
-        [report] = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+        [report] = c.lines("bank", "export", c.contract, "--only=collect",
                            "--dry-run", "--due", due, *more)
         return {order["who"]: (order["amount"], batch["due"])
                 for batch in report["batches"] for order in batch["orders"]}
 
-    proposed = c.lines("bank", "list-due", c.contract, "--people", c.list)[0]["collect"]["due"]
+    proposed = c.lines("bank", "list-due", c.contract)[0]["collect"]["due"]
     orders = exported(proposed, "--as-announced")
     debtor = c.party(4)
     [debit] = dues(c, debtor)["payments"]
@@ -161,8 +161,9 @@ def orders_under_way(c):
     before = books(c)
     c.submit("pay_vat", period="2022-10-01", amount="0.10 EUR")
     c.list.write_text(c.list.read_text("utf-8").replace("M-5;15.09.2022", ";"), "utf-8")
+    c.store()
     announced_debits(c)
-    c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE, "--out", c.home,
+    c.run("bank", "export", c.contract, "--due", DUE, "--out", c.home,
           code=(0, 1))
     after = books(c)
     check(any(p["being_collected_cents"] for p in after["parties"])
@@ -173,7 +174,7 @@ def orders_under_way(c):
     debtor = next(p["party"] for p in after["parties"] if p["being_collected_cents"] > 1)
     for amount, warns in ("-0.01 EUR", True), ("0 EUR", False):
         c.submit("adjust", who=debtor, day="2023-05-01", kind="sale", amount=amount, reason="Late")
-        said = c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE,
+        said = c.run("bank", "export", c.contract, "--due", DUE,
                      "--only=collect", "--out", c.home, code=(0, 1)).stderr
         equal(f"from {debtor}, who now owes" in said, warns, "an overtaken debit is named")
 
@@ -189,7 +190,7 @@ def ranges_and_files(c):
     equal(sum(round(100 * (float(row["Debit (EUR)"]) - float(row["Credit (EUR)"])))
               for row in rows if row["Account"] == "2000"),
           sum(p["closing_cents"] for p in whole["parties"]), "the journal gives the open amounts")
-    text = c.run("community", "report", c.contract, "--people", c.list).stdout
+    text = c.run("community", "report", c.contract).stdout
     check("Huber 5" in text and "reverse charge" in text, "the summary has names and VAT")
     for words in (["2023-13"], ["2023", "--to=2023-05-01"], ["--account=x=1"],
                   ["--from=2023-02-01", "--to=2023-01-01"], ["--from=1.1.2023"]):
@@ -373,7 +374,7 @@ def first_version(bench):
     run(*submit, "admit", "--arg=owner=ann", "--arg=meter=flat")
     run(*submit, "charge", "--arg=who=ann", f"--arg=period={month}", "--arg=text=Entry",
         "--arg=amount=10 EUR")
-    run("community", "close", "solar.community", str(month))
+    run(*submit, "close_part", f"--arg=period={month}", "--arg=months=1", "--arg=who=ann")
     equal(vat(json.loads(run("community", "report", "solar.community", "--json"))),
           {("sales", "20"): (1000, 200)}, "version 1 of the contract has books")
     equal(json.loads(run("letter", "write", "statement", "solar.community",

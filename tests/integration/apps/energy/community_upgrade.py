@@ -1,14 +1,18 @@
-"""Communities of release 0.4.0 are upgraded in mid-month, nodes first. The month must come out as
-in a twin that the release billed alone."""
+"""Communities from the templates of releases 0.4 and 0.6, which the command of 0.6 has run, are
+upgraded in mid-month. Until then today's command records nothing in them, and afterwards the month
+must come out as in a twin that 0.6 billed alone."""
 import datetime
+from pathlib import Path
 
 import harness
+import play_bank
 import releases
-from day_community import CONSUMERS, ORGANISER, YEAR, DayCommunity, generated, starts
-from day_import_checks import HALVES, actions, only, steady
+from day_community import CONSUMERS, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated, starts
+from day_import_checks import HALVES, only, steady
 from harness import check, equal
 
-RELEASE_0_4 = "a8992262"
+RELEASE_0_6 = "3bda9511"
+RELEASED = f"{harness.ROOT}/contracts/released/{{}}/community.rules"
 JUNE = [datetime.date(YEAR, 6, day) for day in range(1, 31)]
 UPGRADE_DAY, JULY = JUNE[15], datetime.date(YEAR, 7, 1)
 STEADY_DAY, OPERATORS_DAY = JUNE[9], JUNE[29]
@@ -46,18 +50,9 @@ def finish_june(c):
     close(c, JUNE[0])
 
 
-def install(bench, build):
-    for node in bench.nodes:
-        releases.run_as(bench, node, build)
-    bench.cli = harness.lab_module.binary(build, "concordat")
-
-
-def upgrade(c, day, *options, **terms):
-    """Returns standard error."""
-    c.terms = terms
-    settings = ["--settings", c.settings()] if terms else []
-    return c.bench.run("proposal", "new", "upgrades", "community", "--contract", c.name,
-                       f"--effective={day}", *settings, *options).stderr
+def upgrade(c):
+    c.bench.run("proposal", "new", "upgrades", "community", "--contract", c.name, "--repair",
+                f"--effective={YEAR}-01-01")
 
 
 def check_same_month(c, twin):
@@ -67,32 +62,52 @@ def check_same_month(c, twin):
             for one in (c, twin)), "and its documents")
 
 
-def keeps_quarter_hours(c, twin):
-    said = upgrade(c, UPGRADE_DAY)
-    check("readings_by is quarter_hour" in said, "an upgrade says that it keeps quarter-hours")
-    check("terms: {readings_by: day}" in said, "and how to opt in to days")
-    finish_june(c)
-    check_same_month(c, twin)
-    for table in "reading", "interval", "curve":
-        check(c.rows(table) == twin.rows(table) != {}, f"its table {table} is filled as in 0.4")
-    equal(c.rows("day_curve"), {}, "and it has no day curves")
-
-    switch = JULY + datetime.timedelta(1)
-    check("readings_by" not in upgrade(c, JULY, payment_days=30), "a later upgrade has no note")
-    upgrade(c, switch, readings_by="day")
-    equal([actions(c.unsigned(steady(day, WH))) for day in (JULY, switch)],
-          [{"metering"}, {"metering_day"}], "only a vote for days switches, from its date")
-    c.load(steady(JULY, WH) | steady(switch, WH))
-    equal(days_in(c, "day_curve"), [str(switch)], "and the ledger takes both days")
+def store_list(c):
+    members = [f"{meter}.owner" for meter in CONSUMERS + PRODUCERS]
+    path = c.write(".people.csv", "party;name;address;country;vat;note;iban\n" + "".join(
+        f"{party};Name {n};Weg 1, 4020 Linz;AT;ATU12345675;Exempt;{play_bank.iban('FR', n)}\n"
+        for n, party in enumerate([ORGANISER, *members])))
+    c.bench.run("directory", "store", c.name, path, "--owner", ORGANISER,
+                profile=c.profiles[ORGANISER])
 
 
-def opts_in_to_days(c, twin):
-    check("readings_by" not in upgrade(c, UPGRADE_DAY, readings_by="day"),
-          "settings that choose days get no note")
+def invoices(c, folder):
+    out = Path(c.bench.folder, folder)
+    c.bench.run("invoice", "write", c.name, f"{YEAR}-06", "--out", str(out),
+                profile=c.profiles[ORGANISER])
+    return {path.name: path.read_bytes() for path in out.glob("*.pdf")}
+
+
+def is_refused(c):
+    height = c.bench.facts()["height"]
+    members = c.write(".members.csv", "owner,meter\nnew.owner,new\n")
+    prices = c.write(".prices.csv", f"start,price (EUR/kWh)\n{JULY}T00:00:00Z,0.1\n")
+    said = [c.load(AFTER, code=1)["said"]] + [
+        c.bench.run("community", *words, code=1, profile=c.profiles[ORGANISER]).stderr
+        for words in (["close", c.name, f"{YEAR}-06"], ["settle", c.name],
+                      ["import", "members", c.name, members],
+                      ["import", "prices", c.name, prices, "--schedule=spot"])]
+    command = f"upgrades community --contract {c.name} --repair --effective {YEAR}-01-01"
+    check(all(command in text for text in said), f"each command names the upgrade of {c.name}")
+    equal(c.bench.facts()["height"], height, "and records nothing")
+
+
+def goes_on_by_day(c, twin):
+    is_refused(c)
+    before = c.rows("reading")
+    upgrade(c)
+    check(c.rows("reading") == before != {}, "the recorded quarter-hours stay")
     finish_june(c)
     equal(days_in(c, "day_curve"), [str(day) for day in JUNE[15:-1]],
           "the rest of the month is recorded by day")
     check_same_month(c, twin)
+
+
+def reprints(twin, sent):
+    check(invoices(twin, "before") == sent, "issued invoices are reprinted before the upgrade")
+    upgrade(twin)
+    check(invoices(twin, "after") == sent, "and after it")
+    equal(close(twin, JUNE[0])["documents"], 0, "closing again changes no amount")
 
 
 def sells_from_july(c):
@@ -115,38 +130,37 @@ def corrects_key_backwards(c):
     def set_key(since, parts):
         c.tell("set_key", since=since, parts=parts, reason="forgotten")
 
-    refused = c.bench.run("submit", c.name, "set_key", f"--arg=since={STEADY_DAY}",
-                          "--arg=parts=[]", "--arg=reason=forgotten", "--as", ORGANISER,
-                          profile=c.profiles[ORGANISER], code=(1, 2))
-    check("has no event 'set_key'" in refused.stderr, "the days before the upgrade take no key")
     before = c.sums()["daily"]
-    for _ in "first day", "day of the upgrade":
-        upgrade(c, f"{YEAR}-01-01", "--repair")
     set_key(STEADY_DAY + datetime.timedelta(1), [])
     set_key(STEADY_DAY, HALVES)
     c.settle()
     equal(c.local_wh(STEADY_DAY), {meter: 96 * wh for meter, wh in BY_KEY.items()},
-          "after a repair, a key shares a day that 0.4 recorded by the quarter-hour")
+          "a key shares a day that 0.4 recorded by the quarter-hour")
     equal({key[-1] for key, row in c.sums()["daily"].items() if row != before[key]},
           {str(STEADY_DAY)}, "and changes no other day")
     equal(close(c, JUNE[0])["documents"], 5, "closing again gives each member a note")
 
 
 def main(bench, _args):
-    current, bench.build = bench.build, releases.released(RELEASE_0_4)
-    bench.cli = harness.lab_module.binary(bench.build, "concordat")
-    bench.level = harness.CURRENT_LEVEL
     bench.up(3, election_ms=3000)
-    twin, kept, days = (DayCommunity(bench, f"test.{name}") for name in ("twin", "kept", "days"))
-    for c in twin, kept, days:
+    current = bench.cli
+    bench.cli = harness.lab_module.binary(releases.released(RELEASE_0_6), "concordat")
+    twin, old = (DayCommunity(bench, f"test.{name}", template=RELEASED.format("0.4"))
+                 for name in ("twin", "old"))
+    slots = DayCommunity(bench, "test.slots", template=RELEASED.format("0.6"),
+                         readings_by="quarter_hour")
+    for c in twin, old, slots:
         c.load(BEFORE)
     finish_june(twin)
-    equal(len(issued(twin, "document")), 5, "the release bills the twin's five members")
-    install(bench, current)
-    keeps_quarter_hours(kept, twin)
-    opts_in_to_days(days, twin)
-    sells_from_july(days)
-    corrects_key_backwards(days)
+    store_list(twin)
+    sent = invoices(twin, "sent")
+    equal(len(sent), 5, "the release bills the twin's five members")
+    bench.cli = current
+    goes_on_by_day(old, twin)
+    goes_on_by_day(slots, twin)
+    reprints(twin, sent)
+    sells_from_july(old)
+    corrects_key_backwards(old)
     bench.wait_level()
 
 

@@ -14,7 +14,6 @@ import guide
 import harness
 import play_bank
 from bank_desk import OWN, Desk, ordered
-from bank_files import left
 from contract_versions import ZONE, deploy, month, register, upgrade, write
 from gateways import Gateway
 from harness import check, equal, wait_for
@@ -30,7 +29,7 @@ MIDNIGHT = datetime.datetime.combine(FIRST_DAY, datetime.time(), ZONE)
 class Community:
     """One contract and its bank account, managed by command."""
 
-    def __init__(self, bench: Any, name: str, template: str = "solar") -> None:
+    def __init__(self, bench: Any, name: str, template: str = "community") -> None:
         self.bench, self.name = bench, name
         self.roof, self.home = f"{name}.roof", f"{name}.home"
         self.people = f"{bench.folder}/{name}.csv"
@@ -39,9 +38,9 @@ class Community:
         self.paid: list[int] = []
         deploy(bench, template, name=name, effective=str(month(-1)),
                parties={"organiser": OLD, "grid": OLD},
-               terms={"vat": "0 pct", "member_fee": "0 EUR/kWh"})
-        self.submit(OLD, "admit", meter=self.roof, price="0.10 EUR/kWh")
-        self.submit(OLD, "admit", meter=self.home)
+               terms={"vat": "0 pct", "member_fee": "0 EUR/kWh", "energy_price": "0.10 EUR/kWh"})
+        self.admit(OLD, self.roof, price="0.10 EUR/kWh")
+        self.admit(OLD, self.home)
 
     def run(self, party: str, *arguments: str, code: Any = 0) -> Any:
         return self.bench.run(*arguments, profile=self.bench.lab.path(f"{party}.json"), code=code)
@@ -49,6 +48,9 @@ class Community:
     def submit(self, party: str, event: str, code: Any = 0, **args: Any) -> Any:
         return self.run(party, "submit", self.name, event, "--as", party,
                         *(f"--arg={name}={value}" for name, value in args.items()), code=code)
+
+    def admit(self, party: str, member: str, **args: str) -> None:
+        self.submit(party, "admit", owner=member, meter=member, **args)
 
     def meter(self, party: str, first: datetime.date, kwh: int, code: Any = 0) -> Any:
         path = write(self.bench, "readings.csv",
@@ -59,20 +61,20 @@ class Community:
 
     def bill(self, party: str, first: datetime.date, kwh: int) -> None:
         self.meter(party, first, kwh)
-        self.submit(party, "close", period=first)
+        self.run(party, "community", "close", self.name, f"{first:%Y-%m}")
 
     def reads(self, party: str) -> bool:
-        return self.roof in self.run(party, "row", "list", self.name, "producer",
+        return self.roof in self.run(party, "row", "list", self.name, "point",
                                      code=(0, 1)).stdout
 
     def bank_files(self, party: str, due: datetime.date) -> list[str]:
         report = json.loads(self.run(party, "bank", "export", self.name, f"--due={due}", "--json",
-                                     "--people", self.people, "--out", self.people + ".out").stdout)
+                                     "--out", self.people + ".out").stdout)
         harness.note(f"{party} orders {ordered(report)}")
         return [batch["file"] for batch in report["batches"]]
 
     def book(self, party: str, statement: str) -> None:
-        self.run(party, "bank", "import", self.name, statement, "--people", self.people)
+        self.run(party, "bank", "import", self.name, statement)
 
     def pay(self, party: str, days: int) -> None:
         for path in self.bank_files(party, FIRST_DAY + datetime.timedelta(days)):
@@ -160,7 +162,7 @@ def cross_midnight(clock: Any, c: Community) -> None:
                 watchers.append(subprocess.Popen(
                     [bench.cli, "ledger", "watch", "--contract", c.name, "--follow", "--json",
                      "--profile", bench.lab.path(f"{party}.json")], stdout=out))
-        c.submit(OLD, "admit", meter="before.midnight")
+        c.admit(OLD, "before.midnight")
         wait_for(lambda: "before.midnight" in logs[OLD].read_text(), "the old party's watch")
         equal((c.reads(OLD), c.reads(NEW)), (True, False), "a pending version grants nothing")
         height = bench.facts()["height"]
@@ -168,8 +170,8 @@ def cross_midnight(clock: Any, c: Community) -> None:
         equal((c.reads(OLD), c.reads(NEW), bench.facts()["height"]), (False, True, height),
               "rights change at midnight, without a block")
         await_ledger(c, NEW, MIDNIGHT)
-        c.submit(NEW, "admit", meter="after.midnight")
-        c.submit(NEW, "admit", meter=OLD, price="0.27 EUR/kWh")
+        c.admit(NEW, "after.midnight")
+        c.admit(NEW, OLD, price="0.27 EUR/kWh")
         for log in logs.values():
             wait_for(log.read_text, "a row of the old party", lambda text: '"0.27' in text)
         equal(["after.midnight" in log.read_text() for log in logs.values()], [False, True],
@@ -184,10 +186,10 @@ def take_over_last_month(c: Community) -> None:
     change = {"name": c.name, "parties": {"organiser": NEW, "grid": NEW}}
     check("--repair" in c.meter(NEW, month(1), 400, code=1).stderr,
           "the last month's readings are the predecessor's, and the refusal names the remedy")
-    check("--repair" in upgrade(c.bench, "solar", month(1), change).stdout,
+    check("--repair" in upgrade(c.bench, "community", month(1), change).stdout,
           "a version that has begun is replaced only on request")
     for _ in range(2):
-        upgrade(c.bench, "solar", month(1), change, "--repair")
+        upgrade(c.bench, "community", month(1), change, "--repair")
     c.meter(NEW, month(1) + datetime.timedelta(1), 40)
     c.bill(NEW, month(1), 400)
     c.pay(NEW, 30)
@@ -196,7 +198,7 @@ def take_over_last_month(c: Community) -> None:
 
 def hand_over(clock: Any, communities: list[Community]) -> None:
     first = communities[0]
-    upgrade(first.bench, "solar", FIRST_DAY, {"parties": {"organiser": NEW, "grid": NEW}})
+    upgrade(first.bench, "community", FIRST_DAY, {"parties": {"organiser": NEW, "grid": NEW}})
     evening = MIDNIGHT - datetime.timedelta(minutes=10)
     go(clock, evening)
     await_ledger(first, OLD, evening)
@@ -212,7 +214,7 @@ def hand_over(clock: Any, communities: list[Community]) -> None:
         check("20.00" in bill.stdout, f"{party} reads a bill while a newer template is pending")
     first.meter(OLD, month(1), 300)
     cross_midnight(clock, communities[1])
-    first.run(OLD, "bank", "export", first.name, f"--due={month(3)}", "--people", first.people,
+    first.run(OLD, "bank", "export", first.name, f"--due={month(3)}",
               "--out", first.people + ".late", code=(1, 2))
     for c in communities:
         c.pay(NEW, 20)
@@ -252,17 +254,8 @@ def hand_over_margin(bench: Any, source: str, name: str) -> Desk:
 
 def predecessors_margin(bench: Any) -> None:
     successor = {"profile": bench.role("enedis")}
-    desk = hand_over_margin(bench, "released/0.4/community.rules", "margin.released")
-    report = desk.export(**successor)
-    equal((ordered(report), list(left(report, "unbookable"))), ({}, [OWN]),
-          "a community of release 0.4 orders nothing for the predecessor that it cannot book")
     report = hand_over_margin(bench, "community.rules", "margin.community").export(**successor)
-    equal((ordered(report), report["left"]), ({}, []), "today's community keeps its margin")
-    desk = hand_over_margin(bench, "solar.rules", "margin.solar")
-    desk.send(desk.export(**successor))
-    booked = desk.book(desk.statement(), **successor)["booked"]
-    equal([(one["who"], one["amount"]) for one in booked],
-          [(OWN, "-12.00 EUR")], "the predecessor's fees in `solar` are paid and booked")
+    equal((ordered(report), report["left"]), ({}, []), "the community keeps its margin")
 
 
 class OldCommunity(Community):
@@ -328,9 +321,9 @@ def forget_after_handover(c: OldCommunity) -> None:
 
 def name_kept_roles(bench: Any) -> None:
     for name in "first", "second":
-        deploy(bench, "solar", name=name, effective=str(month(0)),
+        deploy(bench, "community", name=name, effective=str(month(0)),
                parties={"organiser": "two.roles", "grid": "two.roles"})
-    said = upgrade(bench, "solar", month(3), {"name": "first", "parties": {"organiser": NEW}},
+    said = upgrade(bench, "community", month(3), {"name": "first", "parties": {"organiser": NEW}},
                    "--dry-run").stderr
     check("keeps in first: grid. " in said and f"parties: {{grid: {NEW}}}" in said,
           "a handover names the role that stays, and the setting that moves it")
@@ -339,7 +332,7 @@ def name_kept_roles(bench: Any) -> None:
 
 def follow_guide(bench: Any) -> None:
     register(bench, "hill.office")
-    deploy(bench, "solar", name="solar.hill", effective=str(month(0)),
+    deploy(bench, "community", name="solar.hill", effective=str(month(0)),
            parties={"organiser": OLD, "grid": OLD})
     guide.run(bench, "how-to/govern/hand-over-a-role.md", setup=f"""
 export CONCORDAT_PROFILE={bench.lab.profile}
@@ -364,10 +357,11 @@ def main(bench: Any, _options: Any) -> None:
     public = write(bench, "lab/public.json", json.dumps(profile))
     with Gateway(bench, profile=public, desk=bench.cli, pages="none",
                  directory=str(lists)) as gateway:
-        released = f"{harness.ROOT}/contracts/released/0.2/solar.rules"  # upgraded by the same vote
+        released = f"{harness.ROOT}/contracts/released/0.6/community.rules"  # upgraded by that vote
         signed = HostedCommunity(bench, "signed", gateway, register="true")
-        hand_over(clock, [Community(bench, "office", released),
-                          HostedCommunity(bench, "hosted", gateway), signed])
+        office = Community(bench, "office", released)
+        office.run(OLD, "directory", "store", office.name, office.people)
+        hand_over(clock, [office, HostedCommunity(bench, "hosted", gateway), signed])
         replace_list(signed, lists / signed.name)
     name_kept_roles(bench)
     follow_guide(bench)

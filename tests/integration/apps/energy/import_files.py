@@ -1,7 +1,8 @@
 """Meter files into contracts: nothing is sent that should not be, corrections end where the right
 file would have ended, a second run changes nothing, and every delivered contract is served.
 
-Each question has a contract of its own on one ledger, so that two of them can be compared.
+Each question has a contract of its own on one ledger, so that two of them can be compared. The
+solar contracts of release 0.6 stand for a user's own, whose events the import has to find.
 """
 import datetime
 import json
@@ -70,7 +71,7 @@ def admit(bench, name):
 
 
 def solar(bench, name, month):
-    deploy(bench, "solar", name, month)
+    deploy(bench, "released/0.6/solar", name, month)
     admit(bench, name)
 
 
@@ -169,7 +170,7 @@ def members(bench, files):
     """Who is missing or unknown is named; nothing is sent before somebody says it is right."""
     # The ledger's first version may be a later one.
     first = f"effective {files.month}"
-    deploy(bench, "solar", "test.members", files.month,
+    deploy(bench, "released/0.6/solar", "test.members", files.month,
            **{f"version 1 {first}": f"version 3 {first} replaces 2"})
     admit(bench, "test.members")
     short = files.readings([0], ["c01", "c02", "c04", *PRODUCERS])
@@ -197,7 +198,7 @@ def members(bench, files):
                                                    profile=bench.role("enedis"))["quanta"],
           "a meter that was forgotten is sent as a correction, and gets its share")
     unchanged(bench, "test.members", whole)
-    deploy(bench, "solar", "test.sides", files.month,
+    deploy(bench, "released/0.6/solar", "test.sides", files.month,
            **{"made: list<Reading by meter, max 20>": "made: list<Reading by meter, max 30>",
               "used: list<Reading by meter, max 150>": "used: list<Reading by meter, max 25>"})
     admit(bench, "test.sides")
@@ -228,7 +229,7 @@ def stays(bench, files):
 
 def lists(bench, files):
     """Members and producers from a list; the same list again, and a longer one."""
-    deploy(bench, "solar", "test.lists", files.month)
+    deploy(bench, "released/0.6/solar", "test.lists", files.month)
     path = os.path.join(bench.folder, "members.csv")
 
     def read(text, *options, code=0):
@@ -257,7 +258,7 @@ def lists(bench, files):
           "every wrong row is told, and nothing is sent")
     check("admit(meter: party" in read("thing,colour\nc01,red\n", code=2),
           "columns are explained")
-    deploy(bench, "solar-keys", "test.join", files.month)
+    deploy(bench, "released/0.6/solar-keys", "test.join", files.month)
     tomorrow = datetime.date.today() + datetime.timedelta(days=3)
     listed = os.path.join(bench.folder, "join.csv")
     with open(listed, "w", encoding="utf-8") as f:
@@ -368,9 +369,10 @@ def refused(bench, files):
 
 def shares(bench, files):
     """solar-shares: the members of another contract, from their day on; numbers from the first."""
-    deploy(bench, "solar-keys", "test.keys", files.month,
+    deploy(bench, "released/0.6/solar-keys", "test.keys", files.month,
            **{"since > today()": "true", "require until > today() &&": "require"})
-    deploy(bench, "solar-shares", "test.shares", files.month, **{"solar.keys": "test.keys"})
+    deploy(bench, "released/0.6/solar-shares", "test.shares", files.month,
+           **{"solar.keys": "test.keys"})
     for side, names in (("used", MEMBERS), ("made", PRODUCERS)):
         for name in names:
             since = files.month + datetime.timedelta(days=1 if name == "c04" else 0)
@@ -465,7 +467,8 @@ def hours(bench, files):
     deploy(bench, "market", "test.market", files.month, **{
         "market.quartier": "enedis", "audit.quartier": "pmo.roquefort",
         admitted: admitted + "\n  set producer[who] = { since: today() }"})
-    deploy(bench, "solar", "test.own", files.month, **{'duration("15m")': 'duration("60m")'})
+    deploy(bench, "released/0.6/solar", "test.own", files.month,
+           **{'duration("15m")': 'duration("60m")'})
     admit(bench, "test.own")
     for p in PRODUCERS:
         submit(bench, "test.market", "admit", "enedis", who=p)

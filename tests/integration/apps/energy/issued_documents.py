@@ -41,15 +41,16 @@ def closing(c: Office) -> None:
     c.write(NOVEMBER)
     check(not c.issued.exists(), "drafts, tables and incomplete invoices are not archived")
     c.edit()
-    c.write(NOVEMBER, "--strict", "--directory", c.list / "folder")
-    check("not archived" in c.messages, "a folder that cannot be created causes only a warning")
+    c.write(NOVEMBER, "--directory", c.list / "folder")
+    check("directory store" in c.messages, "without a stored list, the names are missing")
 
 
 def amounts(c: Office) -> None:
     out = c.home / "quarter"
-    c.edit(r"M-\d;15.09.2022", ";")
+    unsigned = c.home / "no-mandates.csv"
+    unsigned.write_text(re.sub(r"M-\d;15.09.2022", ";", c.listed), "utf-8")
+    c.run("directory", "store", c.contract, unsigned, "--directory", out)
     bills = c.bills("2022-Q4", "--out", out, "--xml", out, "--lang=en", "--directory", out)
-    c.edit()
     equal({party: sum(d["payable_cents"] for d in bill["bought"] + bill["sold"])
            for party, bill in bills.items()},
           {party: bill["owed_cents"] - bill["credit_cents"] for party, bill in bills.items()},
@@ -81,7 +82,7 @@ def reprints(c: Office) -> Files:
     [path] = (c.home / "out").glob("*.pdf")
     said = c.run("invoice", "write", c.contract, NOVEMBER, "--member", c.member,
                  "--out", path.parent).stderr
-    check(path.read_bytes() == only_pdf(sent), "a reprint needs no list")
+    check(path.read_bytes() == only_pdf(sent), "a reprint is in the language of its issue")
     check(text_of(Path(f"{path}.old1").read_bytes()) == french and ".old1" in said,
           "a different file of the same name is kept")
     return sent
@@ -284,7 +285,6 @@ def downloads(c: Office, gateway: Gateway) -> None:
     equal(unsent(c), [invoice], "the invoice that she downloads waits, but not her statement")
     subfolders(c)
     c.edit("Huber 4", "Moser")
-    c.run("directory", "store", c.contract, c.list)
     printed = job("invoices", manager, DECEMBER, member=c.member)
     check("Gruber" in text_of(first) and only_pdf(printed) == first
           and b'"seal"' in printed["requests.jsonl"],
@@ -356,11 +356,9 @@ def closed_account(c: Office) -> None:
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
           "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
     c.edit("Huber 4", "Lechner")
-    c.run("directory", "store", c.contract, c.list)
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
           "a paid invoice is reissued as paid, although a later one is open")
     c.edit(debit.iban, play_bank.iban("FR", 44))
-    c.run("directory", "store", c.contract, c.list)
     [failed] = c.lines("bank", "list-waiting", c.contract)[0]["rejections"]
     equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
     equal([(one["method"], one["reason"]) for one in dues(c)], [("debit", "waiting")],
@@ -393,7 +391,6 @@ def early_debit(c: Office) -> None:
 
 def waiting_account(c: Office) -> None:
     c.edit(ACCOUNT, OTHER_ACCOUNT)
-    c.run("directory", "store", c.contract, c.list)
     c.member = c.party(3)
     check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
           "no invoice is issued while the issuer's changed account waits")

@@ -4,12 +4,13 @@ import datetime
 import json
 from pathlib import Path
 
+import contract_versions
 import harness
 import meter_files
 import play_bank
 from harness import check, equal
 
-OFFICE, HILL = "hill.office", "solar.hill"
+OFFICE, HILL, MILL = "hill.office", "solar.hill", "solar.mill"
 MEMBERS = "meter;price\nida.berg;\nhill.c02;\nhill.p01;0.12 EUR/kWh\n"
 
 # At any time at least one of the two zones has another day than the ledger.
@@ -56,11 +57,16 @@ class Town:
         self.month = meter_files.Files(bench.folder).month
         self.profile = self.person(OFFICE, "social.officer")
         self.grid = bench.role("enedis")
-        meter_files.deploy(bench, "solar", "solar.vale", self.month)
-        meter_files.deploy(bench, "solar", HILL, self.month, **{"pmo.roquefort": OFFICE})
+        meter_files.deploy(bench, "released/0.6/solar", "solar.vale", self.month)
+        meter_files.deploy(bench, "released/0.6/solar", HILL, self.month,
+                           **{"pmo.roquefort": OFFICE})
         for text in (CLUB, SIBLING):
             bench.run("contract", "deploy", self.write("own.rules", text))
         self.admit(HILL, MEMBERS)
+        contract_versions.deploy(bench, "community", name=MILL, effective=str(self.month),
+                                 parties={"organiser": OFFICE})
+        self.admit(MILL, "owner;meter;price\nmill.ida;mill.c01;\nmill.bo;mill.c02;\n"
+                   "mill.cy;mill.p01;0.12 EUR/kWh\n")
 
     def person(self, party, officer):
         home = self.folder / party
@@ -80,10 +86,10 @@ class Town:
         return self.run("community", "import", "members", contract, self.write("list.csv", text),
                         "--json", *more, **how)
 
-    def readings(self, heading, day=0, signer="enedis", **how):
+    def readings(self, heading, day=0, signer="enedis", contract=HILL, **how):
         rows = [f"{self.month + datetime.timedelta(day)}T10:{q:02}:00Z" + ";2" * heading.count(";")
                 for q in (0, 15, 30, 45)]
-        return self.run("community", "import", "readings", HILL,
+        return self.run("community", "import", "readings", contract,
                         self.write("r.csv", "\n".join([heading, *rows, ""])),
                         "--as", signer, "--unit", "kWh", "--plausible",
                         "--json", **{"profile": self.grid, **how})
@@ -105,47 +111,50 @@ def allocation(town):
 
     def run(first, second, surplus, *more, **how):
         path = town.write("eda.csv", (
-            "MeteringpointID;ida.berg;ida.berg;hill.c02;hill.c02;hill.p01;hill.p01\n"
+            "MeteringpointID;mill.c01;mill.c01;mill.c02;mill.c02;mill.p01;mill.p01\n"
             f"Energy direction{';CONSUMPTION' * 4}{';GENERATION' * 2}\n"
             f"Metercode{';Gesamtverbrauch;Eigendeckung' * 2};Restüberschuss;"
             "Gesamte gemeinschaftliche Erzeugung\n"
             f"{days[0]} 23:45;1;0.333;2;0.667;0;1\n"
             f"{days[1]} 00:00;1;{first};2;{second};{surplus};1\n"))
-        done = town.run("community", "import", "readings", HILL, path,
-                        "--json", *more, **how)
+        done = town.run("community", "import", "readings", MILL, path,
+                        "--json", *more, profile=town.grid, **how)
         return json.loads(done.stdout).get("allocation"), done.stderr
 
     check(run(0.333, "", 0, "--dry-run")[0]["agrees"], "rounding and blanks are no difference")
     found, said = run(0.5, 0.5, 0, "--dry-run", code=1)
     equal([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]],
-          [("hill.c02", 1167, 1333, [str(days[1])]), ("ida.berg", 833, 667, [str(days[1])])],
+          [("mill.c01", 833, 667, [str(days[1])]), ("mill.c02", 1167, 1333, [str(days[1])])],
           "members differ although the totals agree")
     check(f"0.833 kWh, the contract 0.667 kWh; they differ on {days[1]}" in said, "both figures")
     found, _ = run(0.333, 0.667, 0.4, "--dry-run", code=1)
     check([m["operator_wh"] for m in found["members"]] == [1600], "a surplus is not allocated")
     check(run(0.5, 0.5, 0, "--dry-run", "--ignore-allocation")[0] is None, "it can be skipped")
-    check(not run(0.5, 0.5, 0, "--as", "enedis", profile=town.grid)[0]["agrees"],
+    check(not run(0.5, 0.5, 0, "--as", "enedis")[0]["agrees"],
           "an import only warns")
 
 
 def bank_files(town):
-    town.run("submit", HILL, "close", "--as", OFFICE, "--arg", f"period={town.month}")
+    town.readings("Start;mill.c01;mill.c02;mill.p01", contract=MILL)
+    town.run("community", "close", MILL, f"{town.month:%Y-%m}")
     people = town.write("people.csv", (
         "Mitglied;Vorname;Name;Straße;Nr.;Ort;Land;IBAN;Mandat;Mandatsdatum;Gläubiger-ID\n"
         f"{OFFICE};;Hill eG;Markt;1;Au;DE;{play_bank.iban('FR', 1)};;;DE98ZZZ09999999999\n"
-        f"ida.berg;Ida;Berg;Am Bach;4;Chur;CH;CH9300762011623852957;M-1;{town.month};\n"))
-    bill = town.run("invoice", "write", HILL, f"{town.month:%Y-%m}", "--member", "ida.berg",
+        f"mill.ida;Ida;Berg;Am Bach;4;Chur;CH;CH9300762011623852957;M-1;{town.month};\n"))
+    bill = town.run("invoice", "write", MILL, f"{town.month:%Y-%m}", "--member", "mill.ida",
                     "--json")
     due = json.loads(bill.stdout)["bought"][0]["due"]
-    export = ["bank", "export", HILL, "--people", people, "--only", "collect", "--json", "--out",
+    export = ["bank", "export", MILL, "--only", "collect", "--json", "--out",
               str(town.folder), "--due"]
+    store = ["directory", "store", MILL, people]
     text = Path(people).read_text("utf-8")
     town.write("people.csv", text.replace("Am Bach", "Am\0Bach"))
-    check("control character" in town.run(*export, due, "--dry-run", code=2).stderr,
+    check("control character" in town.run(*store, code=2).stderr,
           "a NUL must not cut an address short")
     town.write("people.csv", text.replace("-ID\n", "-ID;Hobby\n").replace(";\n", ";;a\0b\n"))
+    town.run(*store)
     early = str(datetime.date.today() + datetime.timedelta(7))
-    check(f"of ida.berg that are not due until {due}" in
+    check(f"of mill.ida that are not due until {due}" in
           town.run(*export, early, "--dry-run").stderr, "an early debit names the due date")
     done = town.run(*export, due)
     check("warning" not in done.stderr, "a debit on the due date gets no warning")

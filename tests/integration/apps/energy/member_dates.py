@@ -1,6 +1,5 @@
 """Whatever was imported before, the recorded energy follows the last member list."""
 import collections
-import datetime
 import json
 import random
 import re
@@ -244,11 +243,12 @@ def own_days(c: Office) -> None:
         "Member number;Meter;Name;Street;Postcode;City;Country;VAT;Register;IBAN\n"
         f"organiser;;Verein;{address};123;AT611904300234573201\n"
         f"1;AT0001;Anna;{address}\n1;AT0003\n2;;Berta;{address}\n3;AT0002;Carla;{address}\n")
+    c.run("directory", "store", c.contract, people)
 
     def written(member: int) -> dict[str, bytes]:
         out = c.home / f"bill{member}"
         c.run("invoice", "write", c.contract, "2023-01", "--member", c.party(member),
-              "--people", people, "--lang=de", "--strict", "--out", out, "--xml", out)
+              "--lang=de", "--strict", "--out", out, "--xml", out)
         return {path.suffix: path.read_bytes() for path in out.glob(f"*{c.party(member)}*")}
 
     sent = written(2)
@@ -522,46 +522,6 @@ def schedules(c: Office) -> None:
     check("needs a schedule" in c.send(header + "4;AT0004;;;5;\n", code=2), "a markup alone")
 
 
-def released_contract(bench: Any) -> None:
-    """Version 1 is in force, and version 2 is deployed for later."""
-    c = Office(bench, "glen", "--price=0.12", "--shares=ledger", deploy=False)
-    path = c.home / "glen.rules"
-    newer = path.read_text("utf-8")
-    text = Path(harness.ROOT, "contracts/released/0.3/community.rules").read_text("utf-8")
-    for old, new in (("solar.community", c.contract), ("2026-07-01", "2023-01-01"),
-                     ("pmo.roquefort", c.manager), ("enedis", c.manager),
-                     ("Europe/Paris", "Europe/Vienna"), ("int = 14 ", "int = 1200 ")):
-        text = text.partition('\ntest "')[0].replace(old, new)
-    path.write_text(text, "utf-8")
-    (c.home / "glen.access").unlink(missing_ok=True)
-    bench.run("party", "add", c.manager, "--as", "ville.officer",
-              "--key", f"{c.home}/{c.manager}.key.pub")
-    bench.run("contract", "deploy", str(path))
-    c.list.write_text("Member number;Meter;Consumer price\n1;AT0001;0.07\n")
-    check("version 2" in c.run("community", "import", "members", c.contract, c.list).stderr,
-          "version 1 admits her, and names the upgrade")
-    check("version 3" in c.send("Member number;Meter;Price;VAT rate\n"
-                                "9;AT0008;0.1;13\n9;AT0009;0.1;0\n", code=2),
-          "version 1 cannot bill a member's roofs at two rates")
-    c.state(PLAIN)
-    check("version 3" in c.send("Member number;Meter;Price;VAT rate\n9;AT0008;0.1;13\n", code=2),
-          "also if the other roof is not in the list")
-    c.state(PLAIN)
-    c.read(PLAIN, provisional=2)
-    later = datetime.date.today() + datetime.timedelta(62)
-    path.write_text(re.sub(r"version 1 effective \S+", f"version 2 effective {later:%Y-%m}-01 "
-                           "replaces 1", newer.partition('\ntest "')[0], count=1), "utf-8")
-    bench.run("contract", "deploy", str(path))
-    c.read(PLAIN, provisional=2)
-    equal({line["row"]["corrections"] for line in c.lines("row", "list", c.contract, "interval")},
-          {0}, "after an upgrade, the same file corrects nothing")
-    c.read(PLAIN, provisional=2, more_wh=1)
-    equal(c.close("2023-01", "--dry-run")["estimated"], [], "version 1 takes no marks")
-    check(f"keys only from {later:%Y-%m}-01" in c.send(
-        "Member number;Meter;Rank;Key since\n1;AT0001;1;2023-01-01\n", code=2),
-        "a key before the upgrade is refused with its date")
-
-
 def follow_guide(c: Office) -> None:
     path = c.home / "january.csv"
     path.write_text("start;AT0001 (Wh);AT0002 (Wh);AT0009 (Wh)\n" + "".join(
@@ -577,9 +537,6 @@ def main(bench: Any, _args: Any) -> None:
     hill = Office(bench, "hill", "--price=0.12", "--shares=ledger")
     dale = Office(bench, "dale", "--price=0.12", "--shares=operator")
     moor = Office(bench, "moor", "--seller=producers")
-    rate = "Member number;Meter;Price;VAT rate\n9;AT0009;0.10;{}\n"
-    check("--template community" in moor.send(rate.format(0), code=2), "solar has one VAT rate")
-    equal(moor.send(rate.format("20 %"), "--dry-run"), [], "which a list may state")
     for c in hill, dale, moor:
         c.state(PLAIN)
         c.follows(PLAIN, "the first import")
@@ -601,9 +558,8 @@ def main(bench: Any, _args: Any) -> None:
     schedules(vale)
     refunded_deposit(vale)
     moves_under_shares(Office(bench, "mead"))
-    full_community(Office(bench, "town", "--template=community", "--seller=producers"))
-    taxes(Office(bench, "lyon", "--template=community", "--seller=producers"))
-    released_contract(bench)
+    full_community(Office(bench, "town", "--seller=producers"))
+    taxes(Office(bench, "lyon", "--seller=producers"))
 
 
 if __name__ == "__main__":

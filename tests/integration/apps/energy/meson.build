@@ -1,6 +1,4 @@
 scripts += {
-  'bills': [files('bills.py'), []],
-  'collective': [files('collective.py'), []],
   'community_3': [files('community.py'), ['--nodes', '3', '--days', '7']],
   'community_5': [files('community.py'), ['--nodes', '5', '--days', '3']],
   'community_7': [files('community.py'), ['--nodes', '7', '--days', '2']],
@@ -8,7 +6,6 @@ scripts += {
   'community_faults': [files('community.py'), ['--nodes', '3', '--days', '20', '--faults']],
   'community_prices': [files('community_prices.py'), []],
   'community_upgrade': [files('community_upgrade.py'), []],
-  'community_year': [files('community_year.py'), []],
   'demo_energy': [files('demo_energy.py'), []],
   'demo_energy_day': [files('demo_energy.py'), ['--data', 'day']],
   'demo_energy_lyon': [files('demo_energy.py'), ['--data', 'lyon']],
@@ -29,8 +26,8 @@ scripts += {
   'real_community_demo': [files('demo_energy.py'), ['--data', 'real']],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],
   'real_community_setup': [files('own_community.py'), ['--data', 'real']],
-  'real_community_year': [files('community_year.py'), ['--data', 'real']],
   'seller': [files('seller.py'), []],
+  'solar_move': [files('solar_move.py'), []],
 }
 
 # Whole nodes under ThreadSanitizer; other builds have run the same with more days.

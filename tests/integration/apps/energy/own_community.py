@@ -1,4 +1,4 @@
-"""A manager sets up her community and bills a month in six commands, with her key alone and under
+"""A manager sets up her community and bills a month in seven commands, with her key alone and under
 strict reads. With --data real, the readings are a real community's October."""
 import csv
 import datetime
@@ -30,14 +30,11 @@ def real_october():
 def first_community(bench, readings):
     c = Community(bench, "sonnental", readings)
     bench.run("party", "write-profile", c.manager, "--dir", str(c.home))
-    said = c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
-                 "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01",
-                 "--seller", "producers").stderr
-    check("--template community" in said, "--seller alone writes solar, and names its successor")
-    check("--surplus-price" in said, "the sample's surplus price gets a warning")
+    c.run("community", "new", c.name, "--dir", c.home, "--country", "AT", "--title",
+          "EEG Sonnental: Süd", "--effective", "2022-10-01", "--vat", "19", "--fee", "0,01")
     c.approve("ville")
     c.settle(19)
-    check(c.commands == 6, "the manager ran six commands")
+    check(c.commands == 7, "the manager ran seven commands")
     history = c.run("ledger", "watch", "--contract", c.contract, "--json").stdout
     check(f"{c.contract}.m2" in history and not re.search("Huber|Feldweg|AT00300|FR[0-9]", history),
           "the ledger has pseudonyms only")
@@ -71,8 +68,7 @@ def second_community(bench):
     """Set up on a terminal, with one wrong answer."""
     c = Community(bench, "beauval", SMALL)
     command = ["community", "new", c.name, "--dir", str(c.home)]
-    done = answer(bench, [*command, "--template=solar"],
-                  b"fr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n\n\n\n")
+    done = answer(bench, command, b"\nfr\nBeauval\n2022-10-04\n2022-10-01\n\n10\n" + b"\n" * 6)
     check(done.returncode == 0 and "first of a month" in done.stderr, "it asks until it is right")
     c.list.write_bytes(c.list.read_bytes().replace(b"PMO", b"pmo"))
     kept = {path: path.read_bytes() for path in (c.list, c.home / f"{c.manager}.key")}
@@ -96,6 +92,16 @@ def mistyped_price(bench):
     check("warning" in last, f"the output ends with the warning: {last}")
 
 
+def settings_of_solar(bench):
+    path = Path(bench.folder, "old.yaml")
+    path.write_text("name: solar.old\neffective: 2022-10-01\nterms: {member_fee: 0.01 EUR/kWh}\n")
+    command = ["community", "new", "old", "--no-key", "--country=AT", f"--settings={path}",
+               f"--dir={bench.folder}/old"]
+    check("--seller producers" in bench.run(*command, code=2).stderr,
+          "settings without a price do not sell at the sample's")
+    bench.run(*command, "--seller=producers")
+
+
 def separation(bench, first, second):
     home, member = f"{bench.folder}/home", f"{first.contract}.m2"
     bench.run("party", "write-profile", member, "--dir", home)
@@ -103,7 +109,7 @@ def separation(bench, first, second):
     bench.run("party", "add", member, "--key", f"{home}/{member}.key.pub", "--as", "ville.officer")
     for folder, own, other in ((home, first, second), (first.home, first, second),
                                (second.home, second, first)):
-        for table in ("reading", "document", "producer"):
+        for table in ("daily", "document", "point"):
             seen = [bench.lines("row", "list", c.contract, table, code=(0, 1),
                                 profile=f"{folder}/profile.json") for c in (own, other)]
             equal([any("key" in row for row in rows) for rows in seen], [True, False],
@@ -124,7 +130,8 @@ def invitations(bench, c):
     command = ["party", "invite-all", str(c.list), "--contract", c.contract,
                "--as", "ville.officer", "--pdf", str(c.home / "letters.pdf"), "--out"]
     bench.run(*command, str(c.list), code=2)
-    counts = [bench.json(*command, str(codes), *more)["invited"] for more in (["--check"], [], [])]
+    counts = [bench.json(*command, str(codes), *more)["invited"] for more in (["--dry-run"], [],
+                                                                              [])]
     rows = list(csv.DictReader(codes.read_text("utf-8-sig").splitlines()))
     check(counts == [2, 2, 0] and [row["name"] for row in rows] == ["Huber 1", "'=1+1"]
           and codes.stat().st_mode & 0o077 == 0, "members without a key are invited, once")
@@ -145,6 +152,7 @@ def main(bench, args):
     readings = real_october() if args.data == "real" else SMALL
     bench.up(3, election_ms=3000)
     mistyped_price(bench)
+    settings_of_solar(bench)
     selling_producers(bench)
     first = first_community(bench, readings)
     if args.data != "real":

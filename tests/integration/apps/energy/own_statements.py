@@ -20,7 +20,7 @@ def run(c):
         + f":62F:C{day:%y%m%d}EUR19,\n")
 
     def command(*words, code=0):
-        return c.run("bank", words[0], c.contract, *words[1:], "--people", c.list, "--json",
+        return c.run("bank", words[0], c.contract, *words[1:], "--json",
                      code=code)
 
     def book(*words, code=0):

@@ -31,7 +31,7 @@ class Lyon(Community):
                 for line in self.run(*words, "--json", code=code).stdout.splitlines()]
 
     def lines_as(self, party, *words):
-        return self.bench.lines(*words, "--people", str(self.list),
+        return self.bench.lines(*words, "--directory", str(self.home / "directory"),
                                 profile=f"{self.bench.folder}/{party}/profile.json")
 
     def submit(self, event, **args):
@@ -58,6 +58,7 @@ class Lyon(Community):
                 f"{meter};{price}\n"
                 for who, name, vat, note, n, mandate, creditor, meter, price in rows), "utf-8")
         self.run("community", "import", "members", self.contract, self.list)
+        self.store()
         self.meters = {row["row"]["owner"]: row["key"][1]
                        for row in self.lines("row", "list", self.contract, "point")}
         self.submit("allocate", day="2022-12-01", side="made", meters=json.dumps([{
@@ -86,7 +87,7 @@ class Lyon(Community):
 
     def bills(self, period, *more, code=0):
         return {bill["party"]: bill for bill in self.lines(
-            "invoice", "write", self.contract, period, "--people", self.list, "--lang=en", *more,
+            "invoice", "write", self.contract, period, "--lang=en", *more,
             code=code)}
 
     def write(self, period):
@@ -155,8 +156,11 @@ def documents(c):
 
 def mixed_note(c):
     def warnings(people):
-        return c.run("invoice", "write", c.contract, "2022-10", "--people", people,
-                     "--directory", c.home / "no-archive").stderr.count("put a semicolon")
+        elsewhere = "--directory", c.home / "no-archive"
+        c.run("directory", "store", c.contract, people, *elsewhere)
+        return c.run("invoice", "write", c.contract, "2022-10",
+                     *elsewhere).stderr.count("put a semicolon")
+
     mixed = c.home / "mixed.csv"
     mixed.write_text(c.list.read_text("utf-8").replace(f". {LEGAL_FORM}", f", {LEGAL_FORM}"),
                      "utf-8")
@@ -185,7 +189,7 @@ def own_profiles(c):
 
 
 def debit(c, bought):
-    batch, = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+    batch, = c.lines("bank", "export", c.contract, "--only=collect",
                      "--due", DUE, "--out", c.home)[0]["batches"]
     equal([(o["who"], o["amount"]) for o in batch["orders"]], [(SCHOOL, "70.99 EUR")],
           "one debit collects all")
@@ -195,7 +199,7 @@ def debit(c, bought):
     bank = play_bank.Bank(play_bank.iban("FR", 99))
     bank.take(batch["file"])
     bank.receive(DUE, 100, "", f"Facture {bought[0]['number']}")
-    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
     equal(c.bills("2022-10")[SCHOOL]["credit_cents"], 100,
           "a transfer that quotes a producer's number is the buyer's")
 
@@ -232,7 +236,7 @@ def correction(c, bought):
     check("Small plant" in c.text(after[4]), "a note of an earlier month has the old reason")
     table = c.home / "repayment.csv"
     table.write_text(f"Date;Amount;Text\n{DUE};19,19;{after[3]['number']} {bought[0]['number']}\n")
-    said = c.run("bank", "import", c.contract, table, "--people", c.list, "--dry-run", code=1)
+    said = c.run("bank", "import", c.contract, table, "--dry-run", code=1)
     check("seller or the buyer" in said.stdout, "money that quotes a producer's credit note waits")
 
 
@@ -251,7 +255,7 @@ def prices_by_time(c):
     c.submit("close_sale", period=NOVEMBER, months=1, who=SCHOOL, producer=P)
     equal(amounts(c.bills("2022-11")[SCHOOL]["bought"], "payable_cents"), [0],
           "an interrupted closing requests nothing")
-    said = c.run("invoice", "write", c.contract, "2022-11", "--people", c.list, "--member", SCHOOL,
+    said = c.run("invoice", "write", c.contract, "2022-11", "--member", SCHOOL,
                  "--out", c.home / "part").stderr
     check("billed only in part" in said and "not billed yet" not in said
           and "missing details" not in said, "and that is given as the cause")
@@ -268,7 +272,7 @@ def prices_by_time(c):
 
 def second_debit(c):
     """All was issued on one day: October, which is collected, its correction, and November."""
-    batch, = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+    batch, = c.lines("bank", "export", c.contract, "--only=collect",
                      "--due", DUE, "--out", c.home)[0]["batches"]
     with open(batch["file"], encoding="utf-8") as f:
         cited = re.findall("<Ustrd>(.*?)<", f.read())[0].split()
@@ -282,7 +286,7 @@ def backdated_departure(c):
     c.run("directory", "store", c.contract, c.list, "--readmit")
     c.read("2022-11-15", {P: 1000, Q: 500000, SCHOOL: 0})
     c.submit("leave", who=SCHOOL, last_day="2022-10-31")
-    said = c.run("invoice", "write", c.contract, "2022-11", "--people", c.list, "--member", SCHOOL,
+    said = c.run("invoice", "write", c.contract, "2022-11", "--member", SCHOOL,
                  "--reissue", "--out", c.home / "bills").stderr
     check("nothing was reissued" in said, "issued invoices keep their delivery point: " + said)
 

@@ -70,7 +70,7 @@ class Lyon(Community):
             f"name: {self.contract}\nuses: {{registry.holds: registry.holds}}\n"
             "terms: {window_months: 15, keep_readings_years: 1, keep_invoices_years: 1}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,005",
-                 "--template=community", "--seller=producers", f"--effective={FIRST_DAY}",
+                 "--seller=producers", f"--effective={FIRST_DAY}",
                  "--surplus-price=0")
         self.approve("ville")
         self.write_list()
@@ -187,14 +187,13 @@ def retention(c):
     mailed.write_text((folder / "sent.json").read_text().replace('"post"', '"mail"'))
 
     c.run("retention", "lift", B)
-    c.run("row", "forget", c.contract)
-    c.run("directory", "prune", c.contract)
+    c.run("retention", "run", "--yes", "--remove-listed")
     equal(sales(), [(B, P), (C, P)], "then only the held producer's stay")
     equal(before - archived(), 6, "her other invoices and their reissues leave the archive")
     marks = json.loads((folder / "sent.json").read_bytes())["post"]
     equal(len(marks), archived(), "and so do their marks as posted")
     equal(json.loads(mailed.read_bytes())["mail"], marks, "and the mail service's")
-    c.books_agree("after `row forget`")
+    c.books_agree("after one hold is lifted")
 
     c.run("retention", "lift", P)
     c.run("retention", "run", "--yes", "--remove-listed")

@@ -80,7 +80,7 @@ class Operation(Seller):
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         self.write(f"{self.name}.yaml", f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=FR", "--fee=0",
-                 "--template=community", f"--effective={self.month}-01", "--shares=ledger",
+                 f"--effective={self.month}-01", "--shares=ledger",
                  "--seller", seller)
         self.approve("ville")
         self.run("community", "import", "prices", self.contract, self.write("noon.csv", CALENDAR),

@@ -34,7 +34,7 @@ def by_quarter(bench, readings):
     c.close("2022-Q4")
     bills = c.bills("2022-Q4", "--strict", "--out", c.home / "bills")
     c.debits, = c.export("collect")["batches"]
-    check(c.commands == 6, "the manager ran six commands")
+    check(c.commands == 7, "the manager ran seven commands")
     c.compare(bills, [(10, 11, 12)], "a quarter from the ledger's shares")
     invoice, = bills[c.party(1)]["bought"]
     check({line["meter"] for line in invoice["lines"]} == {meter_id("c01"), meter_id("c02"), None}
@@ -98,7 +98,7 @@ def household(bench, c):
     bench.run("party", "add", me, "--key", f"{home}/{me}.key.pub", "--as", "ville.officer")
     c.submit("charge", who=me, period="2022-12-01", text="Beitritt", amount="25 EUR")
     own, = bench.lines("invoice", "write", c.contract, "2022-12", "--draft",
-                       "--people", str(c.list), profile=f"{home}/profile.json")
+                       "--directory", str(c.home / "directory"), profile=f"{home}/profile.json")
     check(own == c.bills("2022-12", "--draft")[me] and own["bought"][-1]["gross_cents"] == 3000,
           "a household gets her own bill and draft, and nobody else's")
     bench.run("community", "close", c.contract, "2022-12", profile=f"{home}/profile.json", code=1)
@@ -113,7 +113,7 @@ def payments(c):
     bank.take(transfers["batches"][0]["file"])
     bank.take(c.debits["file"])
     bank.receive(DUE, 2500, "", f"{c.party(5)} RE-2026-0005")
-    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
     check(not c.export("pay")["batches"], "an overpayment is not refunded")
     (c.home / "fees.csv").write_text("Mitgliedsnummer;Text;Betrag;Steuersatz\n5;Beitrag;30,00;0\n")
     c.run("request", "import", c.contract, c.home / "fees.csv", "--event=charge",
@@ -128,7 +128,7 @@ def journals(c):
     days = ["2022-10-31", "2022-11-01", "2022-11-30", "2022-12-01"]
     for day in days:
         bank.receive(datetime.date.fromisoformat(day), 77777, "", c.party(1))
-    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")), "--people", c.list)
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
     for month in "2022-10", "2022-11", "2022-12":
         path = c.home / f"journal-{month}.csv"
         c.bills(month, "--journal", path, "--lang", "en")
@@ -150,6 +150,14 @@ def mistakes(c):
     c.list.write_text("\n".join([header, *reversed(rows)]).replace("AT003", "at 003"), "utf-8")
     equal(json.loads(c.admit().stdout)["admitted"], 0, "a sorted list has the same meters")
     c.list.write_text(text, "utf-8")
+    stored = c.home / "directory" / c.contract / f"{c.manager}.csv"
+    for words, code, options in (("list of people", 2, ("--csv", stored)),
+                                 ("nothing of 'c1'", 1, ("--member", "c1")),
+                                 ("cannot write", 2, ("--xlsx", c.home / "no/such.xlsx"))):
+        said = c.run("invoice", "write", c.contract, "2022-10", *options, code=code).stderr
+        check(words in said, words)
+    check("2026-07" in c.run("invoice", "write", c.contract, "07/2026", code=2).stderr,
+          "a month's form")
     for value, cause in ([5000, None], "has no allocation"), ([5000, 9000], "more than was"):
         wrong = {t: row | {"c03": value} for t, row in c.readings.items()}
         check(cause in c.load(wrong, code=2).stderr, f"readings are refused: {cause}")

@@ -1,5 +1,5 @@
-/* `concordat bill` with invoices from a JSON file in place of a ledger, for documents_test.py.
- * Usage: invoice_driver bill FILE PERIOD [OPTION...]. Keys and units are those of invoice.h. */
+/* `concordat invoice write` with invoices from a JSON file in place of a ledger, for
+ * documents_test.py. It takes FILE PERIOD PEOPLE. Keys and units are those of invoice.h. */
 #include <jansson.h>
 
 #include "apps/common/people/contacts.h"
@@ -66,6 +66,7 @@ static struct invoice read_invoice(const json_t *j, const struct people *people,
         struct contact *agent = arena_new(a, 1, sizeof *agent);
         *agent = community;
         in.agent = agent;
+        in.passes_through = true;
         in.seller = contacts_find(people, TEXT("seller"), a);
     }
     read_lines(json_object_get(j, "lines"), a, &in);
@@ -80,7 +81,7 @@ static int run(const struct given *g)
     struct arena a;
     require(all != NULL);
     arena_init(&a, 1 << 30);
-    people_read(given_value(g, "people"), NULL, &people, &findings);
+    people_read(g->arguments[2], NULL, &people, &findings);
     struct invoice *invoices = arena_new(&a, json_array_size(all) + 1, sizeof *invoices);
     struct journal_payment *payments = arena_new(&a, json_array_size(all) + 1, sizeof *payments);
     struct invoice_run r = {.period = g->arguments[1], .invoices = invoices, .payments = payments};
@@ -97,7 +98,8 @@ static int run(const struct given *g)
                                          .role = FLAG("is_vat") ? ROLE_TAX_OFFICE : ROLE_MEMBER};
         }
     }
-    const struct bill_options options = cmd_bill_options(g);
+    struct bill_options options = cmd_bill_options(g);
+    options.people = g->arguments[2];
     const int code = findings_report(&findings) ? invoice_files_write(&options, &r) : EXIT_USAGE;
     people_done(&people);
     arena_done(&a);
@@ -109,6 +111,7 @@ int main(int argc, char **argv)
 {
     struct command bill = INVOICE_WRITE;
     bill.run = run;
+    bill.arguments_max = 3;
     const struct command *const commands[] = {&bill, NULL};
     const struct noun nouns[] = {{NULL, NULL, NULL}};
     return command_main(&(struct command_table){commands, nouns, NULL}, argc, argv);

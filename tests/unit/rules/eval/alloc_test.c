@@ -80,7 +80,7 @@ static void a_full_quarter_hour(void **state)
 {
     (void)state;
     struct law_host h;
-    open_contract(&h, "solar.rules");
+    open_contract(&h, "released/0.6/solar.rules");
     char *line = law_host_solar(&h);
     for (int round = 0; round < 3; round++) {
         assert_int_equal(allocated(&h, line, RULES_ACCEPTED), 0);
@@ -126,7 +126,7 @@ static void the_lives_of_the_contracts(void **state)
     (void)state;
     the_life_of("care.rules", "care.events.jsonl", 8);
     the_life_of("mandates.rules", "mandates.events.jsonl", 3);
-    the_life_of("solar-shares.rules", "solar-shares.events.jsonl", 3);
+    the_life_of("released/0.6/solar-shares.rules", "solar-shares.events.jsonl", 3);
     the_life_of("tax.rules", "tax.events.jsonl", 3);
     the_life_of("trigger.rules", "trigger.events.jsonl", 3);
     the_life_of("vote.rules", "vote.events.jsonl", 3);

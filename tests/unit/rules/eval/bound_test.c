@@ -90,7 +90,7 @@ static void test_greatest_input(void **state)
 
 int main(int argc, char **argv)
 {
-    contract_path = argc > 1 ? argv[1] : "contracts/solar.rules";
+    contract_path = argc > 1 ? argv[1] : "tests/vectors/rules/solar.rules";
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_published),
         cmocka_unit_test(test_greatest_input),

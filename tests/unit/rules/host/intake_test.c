@@ -73,7 +73,7 @@ static char *read_contract(const char *name)
 static const struct {
     const char *name, *intakes;
 } DELIVERED[] = {
-    {"solar",
+    {"released/0.6/solar",
      "metering(start) number= zone=Europe/Paris\n"
      "  made: made{meter, energy} max 20 of producer/0 by day "
      "kept in reading[START, made, METER].energy\n"
@@ -82,11 +82,12 @@ static const struct {
      "correct(start) corrects number=no zone=Europe/Paris\n"
      "  made: made{meter, energy} max 20 of /0 kept in reading[START, made, METER].energy\n"
      "  used: used{meter, energy} max 150 of /0 kept in reading[START, used, METER].energy\n"},
-    {"solar-shares", "metering(start) number=revision zone=Europe/Paris\n"
-                     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 "
-                     "or former[\"made\"] by day kept in reading[START, made, METER].energy\n"
-                     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 "
-                     "or former[\"used\"] by day kept in reading[START, used, METER].energy\n"},
+    {"released/0.6/solar-shares",
+     "metering(start) number=revision zone=Europe/Paris\n"
+     "  made: made{meter, energy} max 10 all of point[\"made\"]/1 "
+     "or former[\"made\"] by day kept in reading[START, made, METER].energy\n"
+     "  used: used{meter, energy} max 100 all of point[\"used\"]/1 "
+     "or former[\"used\"] by day kept in reading[START, used, METER].energy\n"},
     {"certificates",
      "consumption(start) number= zone=Europe/Paris wants zone: party\n"
      "  used: readings{consumer, energy} max 200 of /0 kept in used[START, METER].energy\n"
@@ -105,8 +106,6 @@ static const struct {
      "  made: {meter, energy} max 1 of producer/0 kept in reading[START, METER].energy\n"
      "correct_metering(start) number= zone= wants no: int wants reason: string(200)\n"
      "  made: {meter, energy} max 1 of producer/0 kept in reading[START, METER].energy\n"},
-    {"solar-bill", ""},
-    {"solar-keys", ""},
     {"tax", ""},
     {"transfer", ""},
     {"trigger", ""},
@@ -155,7 +154,7 @@ static void test_other_names(void **state)
     struct buf out;
     buf_init(&text, 1 << 18);
     buf_init(&out, 1 << 16);
-    buf_put_text(&text, read_contract("solar"));
+    buf_put_text(&text, read_contract("released/0.6/solar"));
     buf_put_u8(&text, 0);
     for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
         rename_word(&text, WORDS[i][0], WORDS[i][1]);
@@ -230,7 +229,7 @@ static void test_number(void **state)
     static const char SLOT[] =
         "{\"key\":[\"2026-07-01T10:00:00Z\"],\"row\":{\"revision\":3,\"kind\":\"default\","
         "\"first\":\"2026-07-02T00:00:00Z\",\"shared\":\"0.000 Wh\"}}";
-    struct law law = law_compile(read_contract("solar-shares"));
+    struct law law = law_compile(read_contract("released/0.6/solar-shares"));
     struct buf rows[2];
     struct arena a;
     const struct intake *list;
@@ -264,7 +263,7 @@ static void test_number_of_rows(void **state)
     static const char REVISION[] =
         "{\"key\":[\"2026-07-01T10:00:00Z\",%d],\"row\":{\"first\":\"2026-07-02T00:00:00Z\","
         "\"at\":\"2026-07-02T00:00:00Z\",\"shared_before\":\"0.000 Wh\"}}";
-    struct law law = law_compile(read_contract("solar"));
+    struct law law = law_compile(read_contract("released/0.6/solar"));
     struct buf rows[3]; /* two keys, and what both rows hold */
     struct arena a;
     const struct intake *list;

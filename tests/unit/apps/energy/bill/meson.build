@@ -1,8 +1,5 @@
-foreach name : ['compose', 'render', 'text']
-  test(
-    'bill_' + name,
-    executable('bill_' + name + '_test', name + '_test.c', dependencies: [bill_dep, cmocka_dep]),
-    args: [meson.current_source_dir()],
-    suite: 'unit',
-  )
-endforeach
+test(
+  'bill_text',
+  executable('bill_text_test', 'text_test.c', dependencies: [bill_dep, cmocka_dep]),
+  suite: 'unit',
+)

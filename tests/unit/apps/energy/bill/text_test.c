@@ -1,8 +1,16 @@
 /* Each language's way to write numbers and days, and the table of words. */
 #include "apps/energy/bill/text.h"
 
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
 #include "input/plain_text.h"
-#include "tests/unit/apps/energy/bill/sample.h"
+
+enum { JULY = 20635 }; /* 2026-07-01 */
 
 #define BLANK "\u00a0"
 
@@ -75,29 +83,6 @@ static void numbers_and_days_are_the_languages(void **state)
     assert_string_equal(bill_text_kwh(&locale, FIGURE_UNKNOWN), "–");
 }
 
-static void a_line_is_computed_in_words(void **state)
-{
-    const struct locale locale = {RULES_ENGLISH, *state};
-    struct bill_line line = sample_line("p1", 1, 67869905, 882, 176);
-    assert_string_equal(bill_text_why(&locale, &line),
-                        "67.870" BLANK "kWh × €0.13/kWh = €8.8231, rounded to €8.82. "
-                        "VAT: €8.82 × 20% = €1.764, rounded to €1.76.");
-    line.price = 500;
-    line.with_net = 882;
-    line.with_tax = 176;
-    line.net = 34;
-    line.tax = 7;
-    assert_non_null(strstr(bill_text_why(&locale, &line),
-                           "VAT: (€0.34 + €8.82) × 20% = €1.832, rounded to €1.83. "
-                           "Of this, €1.76 stand with the energy, which leaves €0.07."));
-    line = sample_line("p2", 1, 124999, 1, 0);
-    assert_string_equal(bill_text_why(&locale, &line),
-                        "0.124999" BLANK "kWh × €0.12/kWh = €0.0149…, rounded to €0.01.");
-    line = sample_line("p2", 1, 100000000, 1201, 0);
-    assert_string_equal(bill_text_why(&locale, &line),
-                        "100.000" BLANK "kWh × €0.12/kWh = €12.00, but the ledger says €12.01.");
-}
-
 static void texts_of_others_lose_what_misleads(void **state)
 {
     assert_string_equal(plain_text(*state, "a\x1b[2J\tb\r\nc\u200bé\xef\xbf\xbf."), "a [2J b\ncé.");
@@ -109,7 +94,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(all_languages_take_the_same_texts),
         cmocka_unit_test(numbers_and_days_are_the_languages),
-        cmocka_unit_test(a_line_is_computed_in_words),
         cmocka_unit_test(texts_of_others_lose_what_misleads),
     };
     return cmocka_run_group_tests(tests, open_arena, close_arena);
