@@ -17,9 +17,6 @@ enum { VALUES_MAX = JOB_FILES_MAX + 1000 };
 static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)JOB_ARGUMENTS_ARENA_BYTES,
               "each value is kept, and once more as a word");
 
-/* What a JOB_OWNER becomes on the command line. */
-static const struct job_input OWNERS_LIST = {"people", JOB_FILE, 0};
-
 struct value {
     const struct job_input *input;
     const char *text;
@@ -88,7 +85,6 @@ static const char *expected(enum job_kind kind, struct bytes text)
     const bool line = text.size > 0 && text.size <= VALUE_BYTES_MAX && is_line(text);
     switch (kind) {
     case JOB_WORD:
-    case JOB_OWNER:
         return line && isalnum(text.data[0]) && is_made_of(text, 0, "._:+-=,")
                    ? NULL
                    : "give letters, digits and ._:+-=, and begin with a letter or digit";
@@ -310,7 +306,7 @@ static bool stands_for_stored(const struct reading *r, const struct job_input *f
 static bool takes_stored_list(const struct reading *r)
 {
     for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
-        if (in->kind == JOB_OWNER || in->kind == JOB_LISTS || stands_for_stored(r, in)) {
+        if (in->kind == JOB_LISTS || stands_for_stored(r, in)) {
             return true;
         }
     }
@@ -383,8 +379,6 @@ static err attach_lists(struct reading *r)
         const char *given = value_of(r, in->name);
         if (in->kind == JOB_LISTS) {
             TRY(attach_all_lists(r, in));
-        } else if (in->kind == JOB_OWNER && given != NULL) {
-            TRY(attach_list(r, &OWNERS_LIST, given));
         } else if (stands_for_stored(r, in) && given == NULL && o->party != NULL) {
             TRY(attach_list(r, in, list_owner(r, &rights)));
             r->seen[in - o->job->inputs] = value_of(r, in->name) != NULL;
@@ -438,7 +432,6 @@ static err take_all(struct reading *r)
 
 static char **put_values(const struct reading *r, const struct job_input *in, char **at)
 {
-    in = in->kind == JOB_OWNER ? &OWNERS_LIST : in;
     for (const struct value *v = r->values; v < r->values + r->count; v++) {
         if (v->input != in || (in->flags & JOB_ENABLES_STORED) != 0) {
             continue;

@@ -391,7 +391,7 @@ static err put_answer(const struct job *job, struct place *p, int code, struct b
     buf_printf(ret, "{\"exit\":%d,\"output\":", code);
     TRY(put_file(inside(p, "output"), AS_TEXT, ret, reterr));
     buf_put_text(ret, ",");
-    TRY(put_messages(inside(p, "messages"), job_takes(job, JOB_OWNER), ret, reterr));
+    TRY(put_messages(inside(p, "messages"), job_reads_issuers_list(job), ret, reterr));
     buf_put_text(ret, ",\"files\":[");
     FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
     if (walk == NULL) {

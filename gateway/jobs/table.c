@@ -3,17 +3,6 @@
 /* The earlier names of commands print nothing when they fail, which responses rely on. */
 /* clang-format off */
 static const struct job JOBS[] = {
-    {"key-add", JOB_REGISTRAR, "key add --json", {
-        {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
-        {"key", JOB_KEY, JOB_NEEDED},
-        {"purpose", JOB_WORD, 0},
-        {"label", JOB_WORD, 0},
-        {"expires", JOB_WORD, 0},
-    }},
-    {"key-revoke", JOB_REGISTRAR, "key revoke --json", {
-        {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
-        {"key", JOB_KEY, JOB_NEEDED},
-    }},
     {"invite", JOB_INVITERS, "party register-invitations --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS | JOB_GUARDED},
         {"party", JOB_WORD, JOB_NEEDED | JOB_MANY | JOB_GUARDED},
@@ -47,7 +36,7 @@ static const struct job JOBS[] = {
         {"owner", JOB_PARTY, JOB_NEEDED},
         {"register", JOB_FLAG, 0},
         {"checker", JOB_WORD, 0},
-        {"check", JOB_FLAG, 0},
+        {"dry-run", JOB_FLAG, 0},
         {"merge", JOB_FLAG, 0},
         {"remove-missing", JOB_FLAG, 0},
         {"lost", JOB_FLAG, 0},
@@ -96,6 +85,17 @@ static const struct job JOBS[] = {
         {"owner", JOB_PARTY, JOB_NEEDED},
         {"document", JOB_TEXT, JOB_NEEDED},
     }},
+    {"directory-own-documents", JOB_ANYBODY, "directory list-documents --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"who", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED | JOB_RECIPIENT},
+        {"owner", JOB_WORD, JOB_NEEDED},
+    }},
+    {"directory-own-document", JOB_ANYBODY, "directory list-documents --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"who", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED | JOB_RECIPIENT},
+        {"owner", JOB_WORD, JOB_NEEDED},
+        {"document", JOB_TEXT, JOB_NEEDED},
+    }},
     {"directory-get", JOB_MANAGERS, "directory check --copy-to out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
@@ -112,8 +112,7 @@ static const struct job JOBS[] = {
     {"bill", JOB_ANYBODY, "invoice write --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"member", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"member", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
         {"draft", JOB_FLAG, 0},
         {"presentation", JOB_LABELS, 0},
@@ -121,8 +120,7 @@ static const struct job JOBS[] = {
     {"invoice", JOB_ANYBODY, "invoice write --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"number", JOB_TEXT, JOB_NEEDED},
-        {"member", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"member", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
         {"presentation", JOB_LABELS, 0},
     }},
@@ -243,7 +241,6 @@ static const struct job JOBS[] = {
                             "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"as-issued", JOB_FLAG, 0},
         {"strict", JOB_FLAG, 0},
@@ -257,7 +254,6 @@ static const struct job JOBS[] = {
                                "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"as-issued", JOB_FLAG, 0},
         {"strict", JOB_FLAG, 0},
@@ -269,7 +265,6 @@ static const struct job JOBS[] = {
     {"invoice-list", JOB_MANAGERS, "invoice write --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"draft", JOB_FLAG, 0},
     }},
@@ -277,7 +272,6 @@ static const struct job JOBS[] = {
                                    "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
         {"issued-since", JOB_WORD, 0},
         {"member", JOB_WORD, JOB_MANY},
@@ -288,7 +282,6 @@ static const struct job JOBS[] = {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"selection", JOB_TEXT, JOB_ARGUMENT},
-        {"people", JOB_FILE, JOB_STORED},
         {"to", JOB_TEXT, JOB_MANY},
         {"lang", JOB_WORD, 0},
         {"date", JOB_WORD, 0},
@@ -318,30 +311,26 @@ static const struct job JOBS[] = {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT},
-        {"to", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"to", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
         {"presentation", JOB_LABELS, 0},
     }},
     {"statement", JOB_ANYBODY, "letter write statement --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_WORD, JOB_ARGUMENT},
-        {"to", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"to", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"tax-notice", JOB_ANYBODY, "letter write tax-notice --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
-        {"to", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"to", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"remittance", JOB_ANYBODY, "letter write remittance --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"selection", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
-        {"to", JOB_PARTY, JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"to", JOB_PARTY, JOB_NEEDED | JOB_RECIPIENT},
         {"lang", JOB_WORD, JOB_NEEDED},
     }},
     {"invitation-letters", JOB_MANAGERS, "letter write invitation --json --pdf out/letters.pdf", {
@@ -353,7 +342,6 @@ static const struct job JOBS[] = {
     }},
     {"bank-export", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
-        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"due", JOB_WORD, JOB_NEEDED},
         {"only", JOB_WORD, 0},
         {"edition", JOB_WORD, 0},
@@ -365,14 +353,12 @@ static const struct job JOBS[] = {
     }},
     {"bank-file", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
-        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"batch", JOB_TEXT, JOB_NEEDED},
         {"edition", JOB_WORD, 0},
         {"text", JOB_TEXT, 0},
     }},
     {"bank-due", JOB_MANAGERS, "bank list-due --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
-        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
         {"max-bills", JOB_WORD, 0},
     }},
@@ -382,8 +368,7 @@ static const struct job JOBS[] = {
     }},
     {"dues", JOB_ANYBODY, "dues show --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
-        {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
-        {"list-of", JOB_OWNER, 0},
+        {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED | JOB_RECIPIENT},
     }},
     {"dues-of", JOB_MANAGERS, "dues show --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
@@ -402,7 +387,6 @@ static const struct job JOBS[] = {
     {"bank-import", JOB_MANAGERS, "bank import --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
         {"statement", JOB_FILE, JOB_ARGUMENT | JOB_MANY},
-        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
         {"own", JOB_WORD, 0},
         {"fees", JOB_TEXT, 0},
@@ -417,7 +401,6 @@ static const struct job JOBS[] = {
     }},
     {"bank-waiting", JOB_MANAGERS, "bank list-waiting --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
-        {"people", JOB_FILE, JOB_STORED},
         {"no-holds", JOB_FLAG, 0},
     }},
     {"care-apply", JOB_ANYBODY, "care apply --json --unsigned out/requests.jsonl", {
@@ -463,7 +446,6 @@ static const struct job JOBS[] = {
         {"vat", JOB_WORD, 0},
         {"fee", JOB_WORD, 0},
         {"surplus-price", JOB_WORD, 0},
-        {"template", JOB_WORD, 0},
         {"seller", JOB_WORD, 0},
         {"exemption", JOB_TEXT, 0},
         {"price", JOB_WORD, 0},
@@ -471,12 +453,11 @@ static const struct job JOBS[] = {
         {"shares", JOB_WORD, 0},
     }},
     {"community-books", JOB_MANAGERS, "community report --json --summary --out out", {
-        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"period", JOB_WORD, JOB_ARGUMENT},
         {"from", JOB_WORD, 0},
         {"to", JOB_WORD, 0},
         {"account", JOB_TEXT, JOB_MANY},
-        {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
     }},
     {"care-report", JOB_ANYBODY, "care report --json --csv out/funders.csv "
@@ -539,13 +520,22 @@ bool job_needs_directory(const struct job *job)
 
 bool job_needs_signature(const struct job *job)
 {
-    return job->callers == JOB_REGISTRAR || strcmp(job->name, "directory-store") == 0 ||
-           strcmp(job->name, "directory-edit") == 0 || strcmp(job->name, "directory-forget") == 0;
+    return strcmp(job->name, "directory-store") == 0 || strcmp(job->name, "directory-edit") == 0 ||
+           strcmp(job->name, "directory-forget") == 0;
 }
 
 bool job_uses_registrar(const struct job *job)
 {
-    return job->callers == JOB_REGISTRAR || job->callers == JOB_INVITERS;
+    return job->callers == JOB_INVITERS;
+}
+
+bool job_reads_issuers_list(const struct job *job)
+{
+    const struct job_input *in = job->inputs;
+    while (in->name != NULL && (in->flags & JOB_RECIPIENT) == 0) {
+        in++;
+    }
+    return in->name != NULL;
 }
 
 bool job_is_status(const struct job *job)

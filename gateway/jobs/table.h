@@ -9,7 +9,6 @@ enum job_callers {
     JOB_ANYBODY,   /* a person's session, or a token */
     JOB_MANAGERS,  /* the session of a party in `managers`, or a token */
     JOB_STAFF,     /* a token */
-    JOB_REGISTRAR, /* a person's session; it runs with the registrar's profile, --as its officer */
     JOB_INVITERS,  /* a manager's session; JOB_GUARD runs in it, then the registrar's job */
 };
 
@@ -20,8 +19,6 @@ enum job_kind {
     JOB_FLAG,  /* "true" or "false" */
     JOB_FILE,  /* the files of this role; in anybody's job, only managers' may be large */
     JOB_PARTY, /* the session's, and no part of the request */
-    JOB_OWNER, /* a party: its stored list, if any, becomes --people. Only for a command that
-                  prints no more of the list than the caller's own documents contain */
     JOB_LISTS, /* the contract's folder, or the whole directory if the job takes no contract;
                   no part of the request */
     JOB_LABELS, /* the gateway's own presentation files, if any; no part of the request */
@@ -42,6 +39,9 @@ enum {
     JOB_GUARDED = 256, /* JOB_GUARD gets this input too */
     /* For a JOB_FLAG that is no part of the command: without it, JOB_STORED has no effect. */
     JOB_ENABLES_STORED = 512,
+    /* For a JOB_PARTY: the command reads the issuer's stored list for her. Only for a command that
+     * prints no more of the list than the caller's own documents contain. */
+    JOB_RECIPIENT = 1024,
 };
 
 /* The registrar is not confined, so it opens no list. It starts only if this exits with 0. */
@@ -71,10 +71,13 @@ const struct job *job_table_find(struct bytes name);
 /* Invitations, and the jobs named directory-* except the check of an upload. */
 bool job_needs_directory(const struct job *job);
 
-/* With the setting `signed_changes`: the jobs that change keys or people lists. */
+/* The jobs that change people lists. */
 bool job_needs_signature(const struct job *job);
 
 bool job_uses_registrar(const struct job *job);
+
+/* Its messages may then quote other people's cells. */
+bool job_reads_issuers_list(const struct job *job);
 
 /* This job runs while the gateway's node is down, and asks the gateways too. */
 bool job_is_status(const struct job *job);

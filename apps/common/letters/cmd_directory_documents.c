@@ -67,7 +67,8 @@ static err list_archived(struct directory_command *c, struct archive *archive)
                                           .exhaustive = given_has(c->given, "all")};
     const char *folder = given_value(c->given, "out");
     json_t *found = NULL;
-    if (!archive->as_issuer) {
+    const char *caller = c->session.profile.party;
+    if (!archive->as_issuer && (caller == NULL || strcmp(caller, search.who) != 0)) {
         return err_fail(&c->session.why, ERR_DENIED,
                         "only %s lists the documents that she has issued; use her profile",
                         archive->request.issuer);

@@ -1,6 +1,7 @@
 """The pages and the desk of concordat-gateway before real nodes: headers, the public profile, who
 may ask for which job, what reaches a command line, limits, and that nothing stays behind."""
 import base64
+import contextlib
 import glob
 import gzip
 import json
@@ -22,20 +23,21 @@ from gateway_rights import Caller  # after the town, which skips where gRPC is m
 
 TOKENS = {"staff": "ville/client/client"}
 JSON = {"content-type": "application/json"}
+JOB = "tax-notice"  # for any person, and for no token
 
-# In the command's place where a job has to misbehave. It notes each start.
+# In the command's place where a job has to misbehave.
 STAND_IN = """#!{python}
 import json, os, signal, sys, time
-if sys.argv[1] == "key":  # other jobs are confined
-    with open("{folder}/started", "a") as f:
-        f.write(f"{{os.getpid()}}\\n")
-    os.symlink("{folder}/started", "out/link")
+try:
+    os.symlink("{folder}/command", "out/link")
+except PermissionError:  # the sandbox forbids it already
+    pass
 asked = " ".join(sys.argv)
-while "ed25519:wait" in asked and not os.path.exists("{folder}/go"):
+while "please-wait" in asked and not os.path.exists("{folder}/go"):
     time.sleep(0.02)
-if "ed25519:crash" in asked:
+if "please-crash" in asked:
     os.kill(os.getpid(), signal.SIGKILL)
-if "ed25519:flood" in asked:
+if "please-flood" in asked:
     sys.stdout.write("x" * (33 << 20))
 os.mkdir("out/more")
 with open("out/more/made.bin", "wb") as f:
@@ -54,16 +56,16 @@ def post(gateway: Gateway, job: str, headers: Headers, body: Any) -> Answer:
                        body if isinstance(body, bytes) else json.dumps(body))
 
 
-def key(text: str) -> Any:
-    return {"options": {"key": text}}
+def notice(selection: Any, **more: str) -> Any:
+    """An order for JOB."""
+    return {"options": {"contract": "a", "selection": selection, "lang": "en", **more}}
 
 
 def with_desk(town: Town, **settings: Any) -> Gateway:
     lab = town.bench.lab
     return Gateway(town.bench, tokens=TOKENS, **{
         "profile": lab.profile, "desk": town.bench.cli, "pages": "none",
-        "managers": ["pmo.roquefort"], "registrar": lab.path("ville", "registrar.json"),
-        **settings})
+        "managers": ["pmo.roquefort"], **settings})
 
 
 def write(path: str, text: str) -> str:
@@ -125,12 +127,13 @@ def pages(town: Town) -> None:
               head.headers["referrer-policy"] == "no-referrer", "a policy without exceptions")
         equal(gateway.ask("GET", "/profile.json").json(), {
             "origin": town.profile["origin"], "ledger_id": town.ledger_id, "desk": [],
+            "sign_in": {"require_passkey": True, "sign_out_s": 1800},
             "nodes": [{"name": name, "institution": name, "gateway": url}
                       for name, url in zip(("energie", "ville", "social"), urls)]},
               "the public profile, with its own node first")
-        check(gateway.ask("OPTIONS", "/desk/key-add", {"origin": urls[2]}).headers[
+        check(gateway.ask("OPTIONS", "/desk/" + JOB, {"origin": urls[2]}).headers[
             "access-control-allow-origin"] == urls[2] and
-              gateway.ask("OPTIONS", "/desk/key-add", {"origin": "https://a.example"}).status ==
+              gateway.ask("OPTIONS", "/desk/" + JOB, {"origin": "https://a.example"}).status ==
               403, "pages of the other gateways may call, and no others")
         write(os.path.join(site, "index.html"), "new")
         assert gateway.ask("GET", "/").body == b"index.html"
@@ -186,24 +189,22 @@ def settings(town: Town) -> None:
 
 # ---- the desk, with the command ----
 
-def keys(town: Town) -> None:
-    bench = town.bench
-    new = bench.lab.path("new.key")
+def sessions(town: Town) -> None:
+    bench, lab = town.bench, town.bench.lab
+    new = lab.path("new.key")
     bench.run("key", "new", "lea", "--out", new)
-    public = town.read("new.key.pub").decode().strip()
-    old = town.read(town.profile["parties"]["lea"] + ".pub").decode().strip()
     with with_desk(town) as gateway:
-        lea, tom = (Caller(town, gateway).open(party) for party in ("lea", "tom"))
+        lea = Caller(town, gateway).open("lea")
         for who in (lea.headers(), gateway.bearer("staff")):
             done = post(gateway, "proposal", who, {"options": {"number": "1"}}).json()
             assert done["exit"] == 0 and PAY in done["output"], done
-        equal(post(gateway, "key-add", tom.headers(), key(public)).json()["exit"], 1,
-              "a registrar adds no key to another institution's party")
-        for job, text in (("key-add", public), ("key-revoke", old)):
-            done = post(gateway, job, lea.headers(), key(text)).json()
-            assert done["exit"] == 0, done
-        equal(post(gateway, "key-add", lea.headers(), key(old)).brief(), (401, "SESSION_ENDED"),
-              "the session of a key that was revoked adds none")
+        old = lab.path(town.profile["parties"]["lea"] + ".pub")
+        for change, path in (("add", new + ".pub"), ("revoke", old)):
+            bench.run("key", change, "lea", "--key", path, "--as", "ville.officer")
+        wait_for(lambda: post(gateway, "proposal", lea.headers(), {"options": {"number": "1"}})
+                 .brief() == (401, "SESSION_ENDED"), "the session of a revoked key runs no job")
+        offered = gateway.ask("GET", "/profile.json").json()["desk"]
+        check(not [job for job in offered if job.startswith("key-")], "no job changes keys")
         town.profile["parties"]["lea"] = "new.key"
         handed(town, lea.session, Caller(town, gateway).open("lea").session)
         check(not left_behind() and lea.session not in gateway.log(), "nothing stays behind")
@@ -235,52 +236,53 @@ class StandIn:
         self.folder = os.path.join(town.bench.folder, "stand-in")
         self.path = write(os.path.join(self.folder, "command"),
                           STAND_IN.format(python=sys.executable, folder=self.folder))
-        write(os.path.join(self.folder, "started"), "")
 
-    def started(self) -> list[int]:
-        with open(os.path.join(self.folder, "started"), encoding="utf-8") as f:
-            return [int(line) for line in f]
+    def runs(self) -> list[str]:
+        """The processes that run it."""
+        found = []
+        for path in glob.glob("/proc/[0-9]*/cmdline"):
+            with contextlib.suppress(OSError), open(path, "rb") as f:
+                if os.fsencode(self.path) in f.read().split(b"\0"):
+                    found.append(path)
+        return found
 
-    def runs(self) -> list[int]:
-        return [pid for pid in self.started() if harness.lab_module.start_time(pid)]
 
-
-def refusals(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
-    good = key("ed25519:AAAA")
+def refusals(town: Town, gateway: Gateway) -> None:
+    good = notice("bill:1")
     lea = Caller(town, gateway).open("lea").headers()
     for headers, expected in (
             ({}, (401, "DENIED")), ({"authorization": "Bearer " + "x" * 32}, (401, "DENIED")),
-            (gateway.bearer("staff"), (403, "DENIED")),
             ({"cookie": "concordat-session=" + lea["concordat-session"]}, (401, "DENIED")),
             ({"concordat-session": lea["concordat-session"] + "A"}, (401, "SESSION_ENDED")),
             (Caller(town, gateway).open("court", True).headers(), (403, "DENIED")),
             ({**lea, "content-type": "text/plain"}, (415, "MALFORMED"))):
-        assert post(gateway, "key-add", headers, good).brief() == expected, headers
-    for body in (key("--profile=a"), key("../a.pub"), key("new.key.pub"), key("ed25519:a\n--as"),
-                 key("ed25519:a\0"), key(""), {}, [], b"{", json.dumps(good).encode() * 2,
-                 b'{"options": {"key": "ed25519:a", "key": "ed25519:b"}}', {"options": {"key": 1}},
-                 {"options": {**good["options"], "party": "tom"}},
-                 {"options": {**good["options"], "as": "ville"}},
-                 {**good, "files": [{"name": "a", "role": "key", "content": ""}]}):
-        assert post(gateway, "key-add", lea, body).brief() == (400, "MALFORMED"), body
-    assert post(gateway, "key-add", {**lea, "content-length": str(5 << 20)}, b"").status == 413
-    assert {post(gateway, job, lea, good).status for job in ("", "keygen", "key-add?a")} == {404}
-    assert gateway.ask("GET", "/desk/key-add", lea).status == 405
-    check(not stand_in.started() and not left_behind(), "what is refused starts no process")
+        assert post(gateway, JOB, headers, good).brief() == expected, headers
+    check(f"{JOB} starts" not in gateway.log(), "a caller who is refused starts no job")
+    assert post(gateway, JOB, gateway.bearer("staff"), good).brief() == (400, "MALFORMED")
+    for body in (notice("1", lang="--profile=a"), notice("1", contract="../a"), notice("a\n--as"),
+                 notice("a\0"), notice(""), notice(1), {}, [], b"{", json.dumps(good).encode() * 2,
+                 b'{"options": {"lang": "en", "lang": "fr"}}', notice("1", to="tom"),
+                 notice("1", profile="a"),
+                 {**good, "files": [{"name": "a", "role": "people", "content": ""}]}):
+        assert post(gateway, JOB, lea, body).brief() == (400, "MALFORMED"), body
+    assert post(gateway, JOB, {**lea, "content-length": str(5 << 20)}, b"").status == 413
+    assert {post(gateway, job, lea, good).status for job in ("", "keygen", JOB + "?a")} == {404}
+    assert gateway.ask("GET", "/desk/" + JOB, lea).status == 405
+    check(not left_behind(), "what is refused leaves nothing behind")
 
 
 def answers(town: Town, gateway: Gateway) -> None:
     lea = Caller(town, gateway).open("lea").headers()
-    done = post(gateway, "key-add", lea, key("ed25519:AAAA")).json()
+    done = post(gateway, JOB, lea, notice("AAAA")).json()
     seen = json.loads(done.pop("output"))
-    check(seen["argv"] == ["key", "add", "--json", "--as=ville.officer", "--key=ed25519:AAAA", "--",
-                           "lea"] and seen["mode"] == 0o700 and
+    check(seen["argv"] == ["letter", "write", "tax-notice", "--json", "--out", "out", "--to=lea",
+                           "--lang=en", "--", "a", "AAAA"] and seen["mode"] == 0o700 and
           "OF_THE_GATEWAY" not in seen["environment"], "the command line is the table's")
     made = {"name": "more/made.bin", "content": base64.b64encode(bytes(range(256))).decode()}
     check(done == {"exit": 5, "messages": "\ufffd said", "findings": [{"text": "\ufffd said"}],
                    "files": [made]}, "and all is answered")
-    check(post(gateway, "key-add", lea, key("ed25519:flood")).brief() == (413, "TOO_LARGE") and
-          post(gateway, "key-add", lea, key("ed25519:crash")).status == 500 and not left_behind(),
+    check(post(gateway, JOB, lea, notice("please-flood")).brief() == (413, "TOO_LARGE") and
+          post(gateway, JOB, lea, notice("please-crash")).status == 500 and not left_behind(),
           "a job that says too much, or dies")
 
 
@@ -302,7 +304,7 @@ def uploads(town: Town, gateway: Gateway) -> None:
           "files are for managers and tokens, up to the limit")
     month = 170 * 31 * 96 * 95
     seen = json.loads(post(gateway, job, pmo, order(month)).json()["output"])
-    check(seen["files"] == {"été 1.csv": month} and seen["argv"][-2:] == ["--", "été 1.csv"],
+    check(seen["files"] == {"été 1.csv": month} and seen["argv"][-2:] == ["a", "été 1.csv"],
           "a month of 170 members fits")
     check(set(seen["profile"]) == {"origin", "ledger_id", "nodes", "ca", "person", "session"} and
           [n["name"] for n in seen["profile"]["nodes"]] == ["ville"] and
@@ -319,17 +321,17 @@ def uploads(town: Town, gateway: Gateway) -> None:
 
 def crowd(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
     lea, tom, eva = (Caller(town, gateway).open(p).headers() for p in ("lea", "tom", "eva"))
-    wait = key("ed25519:wait")
-    late = post(gateway, "key-add", {**eva, "connect-timeout-ms": "500"}, wait)
+    wait = notice("please-wait")
+    late = post(gateway, JOB, {**eva, "connect-timeout-ms": "500"}, wait)
     wait_for(lambda: not stand_in.runs() and not left_behind(), "a late job is ended")
     connection = gateway.connect()
-    connection.request("POST", "/desk/key-add", json.dumps(wait), {**JSON, **eva})
+    connection.request("POST", "/desk/" + JOB, json.dumps(wait), {**JSON, **eva})
     wait_for(stand_in.runs, "it runs")
     connection.close()
     wait_for(lambda: not stand_in.runs() and not left_behind(), "a job without caller is ended")
     check(late.status == 504, "a job ends with its time, and with its caller")
     with ThreadPoolExecutor(8) as threads:
-        calls = [threads.submit(post, gateway, "key-add", who, wait) for who in [lea, tom] * 4]
+        calls = [threads.submit(post, gateway, JOB, who, wait) for who in [lea, tom] * 4]
         wait_for(lambda: sum(c.done() for c in calls) == 2 and len(stand_in.runs()) >= 4, "four")
         check(gateway.ask("GET", "/health").status == 200 and len(stand_in.runs()) <= 4,
               "four jobs run at once, and other calls go on")
@@ -337,7 +339,7 @@ def crowd(town: Town, gateway: Gateway, stand_in: StandIn) -> None:
         equal(sorted(c.result().status for c in calls), [200] * 6 + [429] * 2,
               "others wait, three of a party")
     os.remove(go)
-    hours = {"options": {"contract": "care", "reason": "ed25519:wait"},
+    hours = {"options": {"contract": "care", "reason": "please-wait"},
              "files": [{"name": "hours.csv", "role": "list", "content": ""}]}
     with ThreadPoolExecutor(9) as threads:
         calls = [threads.submit(post, gateway, "import-hours", who, hours)
@@ -355,7 +357,7 @@ def endings(town: Town, stand_in: StandIn) -> None:
     gateway = with_desk(town, desk=stand_in.path).__enter__()
     try:
         connection = gateway.connect()
-        connection.request("POST", "/desk/key-add", json.dumps(key("ed25519:wait")),
+        connection.request("POST", "/desk/" + JOB, json.dumps(notice("please-wait")),
                            {**JSON, **Caller(town, gateway).open("lea").headers()})
         wait_for(stand_in.runs, "it runs")
     finally:
@@ -364,12 +366,8 @@ def endings(town: Town, stand_in: StandIn) -> None:
     connection.close()
     wait_for(lambda: not stand_in.runs(), "a job dies with its gateway")
     assert left_behind()
-    with Gateway(town.bench, profile=town.bench.lab.profile, desk=stand_in.path) as gateway:
+    with Gateway(town.bench, profile=town.bench.lab.profile, desk=stand_in.path):
         check(not left_behind(), "the next start removes what a killed gateway has left")
-        lea = Caller(town, gateway).open("lea").headers()
-        check("key-add" not in gateway.ask("GET", "/profile.json").json()["desk"] and
-              post(gateway, "key-add", lea, key("ed25519:a")).status == 404,
-              "without a registrar no keys are added")
 
 
 def signers(town: Town, stand_in: StandIn) -> None:
@@ -436,10 +434,10 @@ def main(bench: Any, _: Any) -> None:
     pages(town)
     shared_site(town)
     settings(town)
-    keys(town)
+    sessions(town)
     stand_in = StandIn(town)
     with with_desk(town, desk=stand_in.path) as gateway:
-        refusals(town, gateway, stand_in)
+        refusals(town, gateway)
         answers(town, gateway)
         uploads(town, gateway)
         crowd(town, gateway, stand_in)

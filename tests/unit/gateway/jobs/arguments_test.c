@@ -149,8 +149,10 @@ static void rows_of_the_table(void **state)
                     strstr("import-caseload import-hours care-apply", job->name) != NULL);
         for (const struct job_input *in = job->inputs; in->name != NULL; in++) {
             assert_string_not_equal(in->name, "profile");
-            assert_true(job->callers != JOB_REGISTRAR || in->kind == JOB_PARTY ||
-                        in->kind == JOB_KEY || strstr("purpose label expires", in->name) != NULL);
+            /* Only invitations go to people who are in no stored list. */
+            assert_true(strcmp(in->name, "people") != 0 ||
+                        strcmp(job->name, "invitation-letters") == 0);
+            assert_true((in->flags & JOB_RECIPIENT) == 0 || in->kind == JOB_PARTY);
         }
     }
 }
@@ -171,12 +173,11 @@ static err read_rights(void *ctx, const char *contract, struct list_rights *ret,
 static const char *people_option(const char *root, const char *party, const char *body,
                                  struct arena *a)
 {
-    static const struct job LISTED = {"listed",
-                                      JOB_MANAGERS,
-                                      "bill",
-                                      {{"people", JOB_FILE, JOB_STORED},
-                                       {"list-of", JOB_OWNER, 0},
-                                       {"contract", JOB_WORD, JOB_ARGUMENT}}};
+    static const struct job LISTED = {
+        "listed",
+        JOB_MANAGERS,
+        "bill",
+        {{"people", JOB_FILE, JOB_STORED}, {"contract", JOB_WORD, JOB_ARGUMENT}}};
     char *folder = arena_printf(a, "%s/job-XXXXXX", root);
     struct directory_use use = {
         .root = root, .work = folder, .arena = a, .read_rights = read_rights, .ctx = &party};
@@ -202,15 +203,11 @@ static void stored_lists(void **state)
         {"office", OPTION("contract", "wind"), ""},
         {"office", "{}", ""},
         {"other", OPTION("contract", "sun"), ""},
-        {"other", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}", ""},
         {"heir", OPTION("contract", "sun"), ".lists/sun/office.csv"},
         {NULL, OPTION("contract", "sun"), ""},
         {"office",
          "{\"options\":{\"contract\":\"sun\"},\"files\":[" FILE_OF("a.csv", "people") "]}",
          "a.csv"},
-        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"office\"}}",
-         ".lists/sun/office.csv"},
-        {"lea", "{\"options\":{\"contract\":\"sun\",\"list-of\":\"nobody\"}}", ""},
     };
     const char *temporary = getenv("TMPDIR");
     struct errtext why;
