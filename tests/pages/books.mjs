@@ -470,20 +470,26 @@ async function firstVersion(stage) {
   await stage.run("contract", "deploy", join(stage.root, "contracts/released/0.3/community.rules"));
   const member = ["--arg=owner=ann", "--arg=meter=flat", "--as", "pmo.roquefort"];
   await stage.run("submit", "solar.community", "admit", ...member);
-  const at = "#/community/solar.community/prices";
-  const page = await stage.signIn("pmo.roquefort", { lang: "nl", at });
-  await row(page, /20\s%/);
-  await page.press("community.tab.books");
-  await page.sees("community.books.settled");
-  await page.press("community.vat.record");
-  await page.sees("community.upgrade.vat");
+  const payment = ["--arg=ref=b1", "--arg=who=ann", "--arg=amount=12.50 EUR", `--arg=booked=${TODAY}`];
+  await stage.run("submit", "solar.community", "bank_received", ...payment, "--as", "pmo.roquefort");
+  const page = await stage.signIn("pmo.roquefort", { lang: "nl", at: "#/" });
+  await page.press(page.locator(".tasks a", { hasText: page.t("upgrade.task") }));
+  const command = "concordat proposal new upgrades community --contract solar.community --repair";
+  await page.sees(command);
+  await row(page, /ann.*12,50/);
+  await expect(page.control("community.tab.import")).toHaveCount(0);
   await step(stage, page, "books-first-version");
-  await page.press("community.tab.adjustments");
-  await page.sees("community.upgrade.adjustments");
   await page.go("#/person/ann");
-  await page.offers("member.leave");
+  await shows(page, "community.balance", "12,50");
+  await page.press("member.leave");
+  await page.sees(command);
+  await expect(page.control("forms.check")).toHaveCount(0);
   await step(stage, page, "books-first-version-person");
-  stage.ok("version 1 of the contract has books, and names what needs an upgrade");
+  await page.go("#/bank/solar.community/pay");
+  await page.sees(command);
+  const ann = await stage.signIn("ann", { at: "#/my/account" });
+  await ann.sees("€12.50");
+  stage.ok("version 1 of the contract shows its balances, offers nothing to sign, and names the upgrade");
 }
 
 await play(async (stage) => {

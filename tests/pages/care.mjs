@@ -1,4 +1,4 @@
-// The care pages on the contract of release 0.2, without read policies or a directory; the current
+// The care pages on the delivered files under other names, without a directory; the usual
 // journey is in care_story.mjs. The claims are worked examples, moved to the weeks before today:
 // approved (A), cut by a highest rate that changes within the period (B), turned away because a
 // parent's authority has ended and cured by a mandate (D). --full adds what is off that way.
@@ -94,11 +94,13 @@ async function send(page, action) {
 async function deploy() {
   for (const party of PARTIES) await stage.party(party);
   for (const name of ["mandates", "documents", "care-office", "care"]) {
-    const folder = name === "care" ? "contracts/released/0.2" : "contracts";
-    const whole = readFileSync(join(stage.root, folder, `${name}.rules`), "utf8");
-    const [text] = whole.split('\ntest "'); // its own tests are dated
-    const early = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
-    const own = early.replace(/\w+\.\w+/g, (word) => RENAMED[word] ?? word);
+    const renamed = (ending) => {
+      const whole = readFileSync(join(stage.root, "contracts", name + ending), "utf8");
+      return whole.replace(/\w+\.\w+/g, (word) => RENAMED[word] ?? word);
+    };
+    const [text] = renamed(".rules").split('\ntest "'); // its own tests are dated
+    const own = `${text.replace("effective 2026-01-01", "effective 2019-01-01")}\n`;
+    stage.scratch(`${name}.access`, renamed(".access"));
     await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, own));
   }
   // The pages must pick the register that the care contract uses.
@@ -260,8 +262,7 @@ async function cured(parent, holder) {
   await parent.press("care.read");
   await parent.sees("care.said.approved");
   await parent.press("shell.back");
-  await shows(parent, { "care.for.spent": "420.00" });
-  await parent.sees("care.for.closed");
+  await shows(parent, { "care.budget.spent": "420.00" });
   await expect(parent.locator("main")).not.toContainText(parent.t("care.agreements.none"));
   await stage.audit(parent, "care-representative");
   const { status, mandate } = await first(CARE, "claim", ["AG-d/1/1"]);
@@ -294,34 +295,25 @@ async function objected(page) {
   stage.ok("a claim at another rate is refused with R09; the objection sets 90.00 aside");
 }
 
-async function decide(proposer, confirmer, hours, pay) {
-  await proposer.press("care.propose");
+async function decide(proposer, confirmer, claim, hours, pay) {
+  await proposer.go(`#/care/propose/${encodeURIComponent(claim)}`);
   if (hours) {
     await proposer.enter("care.field.hours", hours);
     await stage.audit(proposer, "care-propose");
-    await proposer.press("forms.check");
   }
+  await proposer.enter("care:arg.grounds", "As the agreement says");
+  await proposer.press("forms.check");
   await sign(proposer, "propose");
-  await proposer.press("shell.back");
-  await proposer.sees("care.decide.second");
-  await confirmer.reload();
-  await confirmer.sees("care.decide.second");
-  if (hours) await stage.audit(confirmer, "care-waiting");
-  await confirmer.press("care.confirm");
+  await confirmer.go(`#/care/confirm/${encodeURIComponent(claim)}`);
   await shows(confirmer, { "care:arg.pay": pay });
   await sign(confirmer, "confirm");
   if (hours) await stage.audit(confirmer, "care-confirmed");
-  await confirmer.press("shell.back");
-  await confirmer.sees("care.decide.none");
 }
 
 async function decided(a, b) {
   const proposer = await open("officer.z1", "fr");
-  await proposer.sees("care.no_grant");
-  for (const party of Object.keys(OFFICERS)) await grantSight(party);
-  await proposer.reload();
   const confirmer = await open("officer.g1", "nl");
-  await decide(proposer, confirmer, "3", "67.50");
+  await decide(proposer, confirmer, "AG-a/2/1", "3", "67.50");
   await a.go("#/care/claim/AG-a%2F2%2F1");
   await a.sees("care.said.revised");
   await shows(a, { "care.paid": "67.50", "care.unpaid": "32.50" });
@@ -335,8 +327,7 @@ async function decided(a, b) {
 async function dismissed(b, proposer, confirmer) {
   await b.press("care:event.object");
   await sign(b, "object");
-  await proposer.reload();
-  await decide(proposer, confirmer, undefined, "0.00");
+  await decide(proposer, confirmer, "AG-b/1/1", undefined, "0.00");
   await b.press("shell.back");
   await b.sees("care.said.upheld");
   await shows(b, { "care.paid": "447.30", "care.own": "5.00", "care.unpaid": "3.76" });
@@ -348,10 +339,8 @@ async function amended(holder) {
   await ledger.submit(CARE, "amend", { id: "A", amount: "6000 EUR" });
   await holder.go("#/care");
   const card = holder.locator(".card", { hasText: holder.t("care.budget", { holder: "holder.a" }) });
-  const amounts = async () => (await card.innerText()).match(/€[\d,.]+/g);
-  await expect.poll(amounts).toEqual(["€1,243.13", "€0.00"]);
-  await holder.sees("care.budget.unknown", { funder: OFFICE });
-  stage.ok("after a cut the holder sees no outdated amount");
+  await expect(card).toContainText("€4,756.87");
+  stage.ok("after a cut the holder sees what is left of the lower amount");
 }
 
 /** What is off the main way: a claim that is held. */

@@ -511,7 +511,7 @@ async function strangers() {
     await other.go(`#/cases/${contract}/check`);
     await other.sees("cases.valid");
   }
-  await other.go(`#/care/client/${ANNA}`);
+  await other.go(`#/person/${ANNA}`);
   await other.sees("person.unknown");
   await other.context().close();
   stage.ok("another funder's officer finds none of these clients");

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { decide } from "./bank_entries.mjs";
+import { deployCommunity } from "./community_contract.mjs";
 import { expect } from "./expect.mjs";
 import { reword } from "./reword.mjs";
 import { play } from "./stage.mjs";
@@ -19,6 +19,7 @@ const dayAt = (days) => new Date(Date.now() + days * 86_400_000).toISOString().s
 const MONTH = dayAt(-40).slice(0, 7); // it is over, and may still be corrected
 const DUE = dayAt(20);
 const read = (path) => readFileSync(path, "utf8");
+const pdfText = (path) => execFileSync("pdftotext", [path, "-"], { encoding: "utf8" });
 
 const BANK = `
 import datetime, sys, play_bank
@@ -63,12 +64,10 @@ async function prepare(stage) {
     Array.from({ length: count }, (_, at) => letter + `${at + 1}`.padStart(2, "0"));
   const [consumers, producers, days] = stage.options.full ? [150, 2, 27] : [4, 1, 2];
   const meters = [...names("c", consumers - 1), "lea.martin", ...names("p", producers)];
-  const text = read(join(stage.root, "contracts/solar.rules"));
   for (const name of [PAGE, TWIN]) {
-    const renamed = text.replace("contract solar.roquefort", `contract ${name}`);
-    await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, renamed));
+    await deployCommunity(stage, { name, effective: `${MONTH}-01`, parties: { organiser: OWN, grid: GRID } });
   }
-  const prices = meters.map((meter) => `${meter};${meter.startsWith("p") ? "0,12" : ""}`);
+  const prices = meters.map((meter) => `${meter};${meter};${meter.startsWith("p") ? "0,10" : ""}`);
   const people = stage.scratch("people.csv");
   const write = "import sys, play_bank as b; print(b.write_people(*sys.argv[1:3], sys.argv[3:])[sys.argv[2]])";
   return {
@@ -76,7 +75,7 @@ async function prepare(stage) {
     days,
     people,
     iban: python(stage, write, people, OWN, ...meters),
-    members: stage.scratch("members.csv", ["meter;price", ...prices].join("\n")),
+    members: stage.scratch("members.csv", ["owner;meter;price", ...prices].join("\n")),
   };
 }
 
@@ -87,18 +86,14 @@ async function compare(stage, { meters }, tables) {
       const all = {};
       for (const table of tables) {
         all[table] = [];
-        const reader = ["interval", "reading", "revision"].includes(table) ? stage.grid : stage.books;
+        const reader = table === "day_curve" ? stage.grid : stage.books;
         for await (const row of reader.rows(contract, table, [], { pageSize: 1000 })) {
           const { issued, due, since, ...timeless } = row; // midnight may lie between the two
           all[table].push(Object.values(timeless).join());
         }
         assert.ok(all[table].length > 0, `${contract} has no ${table}`);
       }
-      for (const family of ["wallet", "origin"]) {
-        const accounts = meters.map((meter) => [contract, family, meter]);
-        const reader = family === "origin" ? stage.grid : stage.books;
-        all[family] = (await reader.balances(accounts)).join();
-      }
+      all.wallet = (await stage.books.balances(meters.map((meter) => [contract, "wallet", meter]))).join();
       return all;
     }),
   );
@@ -107,7 +102,7 @@ async function compare(stage, { meters }, tables) {
 
 async function receiptOf(stage, page, action) {
   const position = await page.locator("[data-receipt]").last().getAttribute("data-receipt");
-  const reader = ["metering", "correct"].includes(action) ? stage.grid : stage.books;
+  const reader = action === "metering_day" ? stage.grid : stage.books;
   const { outcome } = await reader.explain(BigInt(position));
   assert.deepEqual([outcome.contract, outcome.action, outcome.end], [PAGE, action, "accepted"]);
 }
@@ -128,7 +123,7 @@ async function admit(stage, page, data) {
   await stage.audit(page, "community-empty");
   await page.press("community.go.members");
   await page.press("community.list");
-  await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
+  await page.upload("community.list.file", stage.scratch("bad.csv", "owner;meter;price\np01;p01;7 EUR/kWh\n"));
   await page.sees(/bad\.csv:2: .*prix hors des statuts/);
   await stage.run("community", "import", "members", TWIN, data.members, "--same-person", "*");
   await page.upload("community.list.file", data.members);
@@ -142,7 +137,7 @@ async function admit(stage, page, data) {
   await page.press("community.list.admit");
   await receiptOf(stage, page, "admit");
   await stage.audit(page, "community-members");
-  await compare(stage, data, ["member", "producer"]);
+  await compare(stage, data, ["point", "tariff"]);
   stage.ok("members come from a list; a bad one is refused with its line");
 }
 
@@ -223,8 +218,8 @@ async function importReadings(stage, page, data) {
 
   if (!stage.options.full) {
     await tamper(page, (text) => text.replace(PAGE, TWIN));
-    await tamper(page, (text) => text.replace('"metering"', '"leave"'));
-    await tamper(page, (text) => text.replace('"energy":"1', '"energy":"2'));
+    await tamper(page, (text) => text.replace('"metering_day"', '"leave"'));
+    await tamper(page, (text) => text.replace(/"energy":\[[^\]]*?[1-9]\d{3}/, "$&0"));
     stage.ok("requests of another contract, event or energy are not signed");
   }
 
@@ -242,24 +237,33 @@ async function importReadings(stage, page, data) {
   await page.locator("[data-receipt]").waitFor({ timeout: 1_000_000 });
   await page.sees("community.recorded");
   await stage.start(await killed);
-  await receiptOf(stage, page, "metering");
+  await receiptOf(stage, page, "metering_day");
   const { id } = JSON.parse(read(stage.scratch("requests")).split("\n")[0]);
   assert.ok((await stage.grid.outcome(Buffer.from(id, "hex"), { as: GRID })).accepted);
   await rejectedElsewhere(stage, file);
   await stage.run(...command(file, TWIN, "--as", GRID));
-  await compare(stage, data, ["interval", "daily", "supply"]);
+  await compare(stage, data, ["day_curve", "daily", "monthly"]);
   assert.equal((await stage.json(...command(file, PAGE, "--as", GRID))).requests, 0);
   await page.press("community.check_again");
   await page.sees("community.all_there");
   stage.ok("without the leader the readings are recorded as by the command, and only once");
 }
 
-async function closeMonth(stage, page, data, fold) {
-  await page.press(fold);
-  await page.press("confirm");
-  await receiptOf(stage, page, "close");
-  await stage.run("submit", TWIN, "close", "--as", OWN, "--arg", `period=${MONTH}-01`);
-  await compare(stage, data, ["document", "billed"]);
+async function closeMonth(stage, page, data) {
+  await page.press("community.period.close");
+  await page.sees("community.period.closed");
+  await stage.run("community", "close", TWIN, MONTH);
+  await compare(stage, data, ["document", "line"]);
+}
+
+/** The commands find the lists where the gateway has stored them. */
+const withLists = (stage) => ({ env: { CONCORDAT_DIRECTORY: stage.path("ville/gateway/directory") } });
+
+async function storeList(stage, page, data) {
+  await page.upload("community.people", data.people);
+  await page.press("community.list.store");
+  await page.field("community.people").waitFor({ state: "detached" });
+  await stage.run("directory", "store", TWIN, data.people, "--owner", OWN, withLists(stage));
 }
 
 async function bills(stage, page, data) {
@@ -270,19 +274,19 @@ async function bills(stage, page, data) {
     return Number(digits((await row.locator(".community-lacks").textContent()).split("(")[0]));
   };
   await expect.poll(async () => (await lacking("c03")) - (await lacking("c01"))).toBe(8);
-  await closeMonth(stage, page, data, "community.close");
-  await page.upload("community.people", data.people);
+  await closeMonth(stage, page, data);
+  await storeList(stage, page, data);
   await page.press("community.bills.make");
   await page.sees("community.bills.not"); // the list has no addresses
   await page.press("community.bills.anyway");
-  const saved = await page.saved(page.getByRole("row", { name: /^c01\b/ }).getByRole("button", { name: page.t("community.bill") }));
-  const own = ["--people", data.people, "--lang", page.lang, "--out", stage.scratch("bills")];
-  await stage.run("invoice", "write", PAGE, MONTH, ...own);
-  const amounts = (text) => text.replace(/\s+/g, " ").split(/(?=<)/).filter((part) => /€/.test(part));
-  assert.ok(amounts(read(saved.path)).length > 5);
-  assert.deepEqual(amounts(read(saved.path)), amounts(read(stage.scratch(`bills/${saved.name}`))));
+  await page.sees("community.bills.documents");
+  const saved = await page.saved(page.getByRole("row", { name: /\bc01\b/ }).locator(".document > button"));
+  await stage.run("invoice", "write", PAGE, MONTH, "--lang", page.lang, "--out", stage.scratch("bills"), withLists(stage));
+  const amounts = (path) => pdfText(path).split("\n").filter((line) => /€/.test(line));
+  assert.ok(amounts(saved.path).length > 3);
+  assert.deepEqual(amounts(saved.path), amounts(stage.scratch(`bills/${saved.name}`)));
   await stage.audit(page, "community-month");
-  stage.ok("the month shows its gaps, is closed, and its bills have the command's amounts");
+  stage.ok("the month shows its gaps, is closed, and its invoices have the command's amounts");
 }
 
 async function correct(stage, page, manager, data) {
@@ -303,30 +307,28 @@ async function correct(stage, page, manager, data) {
   const shown = await cellsOf(page, "community.differ.table");
   assert.deepEqual(shown.map(([, who, ...kwh]) => [who, ...kwh.map(digits)]), [["c02", ...said.map(digits)]]);
   await page.press("community.record.corrections");
-  await receiptOf(stage, page, "correct");
+  await receiptOf(stage, page, "metering_day");
   await stage.audit(page, "community-correction");
   await stage.run(...command(file, TWIN, "--as", GRID));
   await manager.sees("community.key.readings", { party: GRID });
   await manager.press("community.tab.month");
-  await manager.sees("community.stale");
+  await manager.sees("community.period.stale");
   await manager.control("community.step.again").waitFor();
-  await closeMonth(stage, manager, data, "community.close.again");
-  await manager.getByText(manager.t("community.stale")).waitFor({ state: "detached" });
+  await closeMonth(stage, manager, data);
+  await manager.getByText(manager.t("community.period.stale")).waitFor({ state: "detached" });
   stage.ok("a corrected file shows what differs, is recorded, and the month is closed again");
 }
 
 async function bank(stage, page, data) {
-  await page.go(`#/community/${PAGE}/bank`);
+  await page.go(`#/bank/${PAGE}`);
   await page.press(page.locator("main a[href$='/collect']"));
-  await page.upload("community.people", data.people);
   await page.enter("community.due", DUE);
   await page.press("community.orders.look");
   await page.press("community.order");
   const file = await page.saved("bank.download");
   await receiptOf(stage, page, "bank_order");
   await stage.audit(page, "community-orders");
-  const common = ["--people", data.people];
-  const order = ["--due", DUE, "--only", "collect", "--out", stage.scratch("bank"), ...common];
+  const order = ["--due", DUE, "--only", "collect", "--out", stage.scratch("bank"), withLists(stage)];
   const [again] = (await stage.json("bank", "export", PAGE, ...order)).batches;
   assert.deepEqual([again.new, read(again.file)], [false, read(file.path)]);
   const [twin] = (await stage.json("bank", "export", TWIN, ...order)).batches;
@@ -349,10 +351,10 @@ async function bank(stage, page, data) {
   await receiptOf(stage, page, "bank_returned"); // each decided entry has a request of its own
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
-  await stage.run("bank", "import", TWIN, other, ...common, ...answers, "--fees", OWN);
+  await stage.run("bank", "import", TWIN, other, ...answers, "--fees", OWN, withLists(stage));
   await compare(stage, data, ["bank_asked"]);
   assert.equal(`${await stage.books.balance(PAGE, "wallet", "c02")}`, "12.50 EUR");
-  assert.deepEqual((await stage.json("bank", "import", PAGE, statement, ...common)).booked, []);
+  assert.deepEqual((await stage.json("bank", "import", PAGE, statement, withLists(stage))).booked, []);
   stage.ok("direct debits are the command's file, and a statement is booked as by the command");
 
   const [repeated] = (await stage.json("bank", "export", PAGE, ...order)).batches;
@@ -369,35 +371,12 @@ async function bank(stage, page, data) {
   stage.ok("a status report withdraws the orders that it rejects");
 }
 
-async function certificates(stage, page) {
-  await page.press("community.tab.origin");
-  const origin = await stage.grid.balance(PAGE, "origin", "c01");
-  const table = (word) => page.getByRole("table", { name: page.t(word).split("{")[0] });
-  const row = table("community.origin.title").getByRole("row", { name: /^c01 / });
-  const kwh = async () => BigInt(digits(await row.getByRole("cell").textContent()));
-  await expect.poll(kwh).toBe((origin.count + 500n) / 1000n);
-  await table("community.register").getByText("roofer").waitFor();
-  await stage.audit(page, "community-origin");
-  stage.ok("certificates are the ledger's");
-}
-
-async function register(stage) {
-  const text = read(join(stage.root, "contracts/certificates.rules"));
-  const own = stage.scratch("certificates.rules", text.replaceAll("grid.operator", GRID));
-  await stage.run("contract", "deploy", own);
-  const { grid } = stage;
-  const device = { id: "roof", fuel: "solar", zone: "valley", owner: "roofer" };
-  const made = { id: "roof", start: `${MONTH}-01T12:00:00Z`, energy: "1500 Wh", shares: [] };
-  await grid.submit("energy.certificates", "register", device);
-  await grid.submit("energy.certificates", "issue_made", made);
-}
-
 /** Each member is in the twin too, so her page has both communities. */
 const buttonIn = (page, word) => page.actionIn(page.locator(`[data-community="${PAGE}"]`), word);
 
 async function leave(stage, page) {
   await page.go(`#/community/${PAGE}/members`);
-  await page.press(page.getByRole("link", { name: "c03", exact: true }));
+  await page.press(page.getByRole("link", { name: "Holder c03", exact: true }));
   await page.getByRole("heading", { level: 2, name: `(${TWIN})` }).first().waitFor();
   await page.press(buttonIn(page, "member.leave"));
   await page.enter("arg.last_day", dayAt(-5));
@@ -405,7 +384,8 @@ async function leave(stage, page) {
   await page.press("confirm");
   await receiptOf(stage, page, "leave");
   await page.sees("member.has_left");
-  assert.match(readFileSync((await page.saved(page.locator(".document > button").first())).path, "utf8"), /<html.*c03/s);
+  const { path } = await page.saved(page.locator(".document > button").first());
+  assert.match(pdfText(path), /Holder c03/);
   await stage.audit(page, "community-person");
   await page.go(`#/community/${PAGE}/members`);
   await page.sees("community.has_left");
@@ -448,17 +428,10 @@ async function questions(stage, page, data) {
   stage.ok(`a list of meters, and the questions of ${[...asked].join(", ")} and missing members`);
 }
 
-/** Her people are only in a file, which she stores when the form tells her to. */
 async function addMember(stage, page) {
   await page.go(`#/people/add/${PAGE}`);
   await page.enter("directory.field.name", "Bäckerei Roth");
   await page.enter("adding.meter.used", "09900000000555");
-  await page.press("forms.check");
-  await page.sees("adding.first");
-  await page.go(`#/bank/${PAGE}`);
-  await page.press("community.list.store");
-  await page.field("community.people").waitFor({ state: "detached" });
-  await page.go(`#/people/add/${PAGE}`);
   await page.press("forms.check");
   await page.sees("adding.unnumbered");
   await page.press("confirm");
@@ -487,8 +460,8 @@ async function smallForms(stage, page) {
   await fill("community.remind", "remind", {});
   await addMember(stage, page);
   await page.go("#/person/p01");
-  const price = { "arg.period": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
-  await fill(buttonIn(page, "community.reprice"), "correct_price", price);
+  const price = { "arg.since": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
+  await fill(buttonIn(page, "member.price.change"), "correct_price", price);
   await page.go(`#/bank/${PAGE}/pay`);
   await page.press("community.order");
   await page.control("bank.download").waitFor();
@@ -507,7 +480,6 @@ await play(
     stage.books = await stage.ledger();
     stage.grid = await stage.ledger(GRID, AT_GRID);
     const data = await prepare(stage);
-    await stage.once("register", () => register(stage));
     const french = await stage.signIn(OWN, { lang: "fr", at: `#/community/${PAGE}` });
     await admit(stage, french, data);
     const grid = await stage.signIn(GRID, { lang: "fr", at: `#/community/${PAGE}` });
@@ -516,7 +488,6 @@ await play(
     const german = await stage.signIn(OWN, { lang: "de", at: `#/community/${PAGE}/import` });
     await correct(stage, grid, german, data);
     await bank(stage, german, data);
-    await certificates(stage, grid);
     await leave(stage, german);
     if (stage.options.all) {
       await questions(stage, grid, data);

@@ -1,4 +1,4 @@
-// A new version of contracts/solar.rules is read, tried and voted through in the council's page.
+// A new version of a contract is read, tried and voted through in the council's page.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ async function propose(stage, ...what) {
 }
 
 function solar(stage, heading) {
-  const text = readFileSync(join(stage.root, "contracts/solar.rules"), "utf8");
+  const text = readFileSync(join(stage.root, "contracts/released/0.6/solar.rules"), "utf8");
   return text.split('\ntest "')[0].replace(/version \d+ effective .*/, heading);
 }
 
@@ -40,14 +40,10 @@ async function liveAMonth(stage) {
     ...producers.map((meter) => admit({ meter, price: "0.1 EUR/kWh" })),
   ]);
   await request.send();
-  const reading = (point, wh) => `2022-10-04T12:00:00+02:00,${point},${wh}\n`;
-  const lines = [
-    ...members.map((member, i) => reading(member, 1000 * (i + 1))),
-    ...producers.map((producer) => reading(producer, 40_000)),
-  ];
-  const readings = stage.scratch("readings.csv", `ts,point,wh\n${lines.join("")}`);
-  const grid = ["--as", "enedis", { institution: "energie" }];
-  await stage.run("community", "import", "readings", CONTRACT, readings, ...grid);
+  const used = members.map((meter, i) => ({ meter, energy: `${1000 * (i + 1)} Wh` }));
+  const made = producers.map((meter) => ({ meter, energy: "40000 Wh" }));
+  const grid = await stage.ledger("enedis", { institution: "energie" });
+  await grid.submit(CONTRACT, "metering", { start: new Date("2022-10-04T10:00Z"), made, used });
   await ledger.submit(CONTRACT, "close", { period: "2022-10-01" });
 }
 
@@ -101,14 +97,6 @@ async function setting(stage) {
   return page;
 }
 
-/** The answer of a node that states no voting rule. */
-async function asAnOlderNode(route) {
-  const response = await route.fetch();
-  const json = await response.json();
-  for (const proposal of json.proposals ?? []) delete proposal.rule;
-  await route.fulfill({ response, json });
-}
-
 async function retention(stage, page) {
   const args = ["--arg", "name=history_days", "--arg", "value=3660"];
   const number = await propose(stage, "action", "setting_change", ...args);
@@ -127,11 +115,6 @@ async function retention(stage, page) {
     assert.ok(printed.includes(sentence), printed);
   }
   await stage.audit(page, "council-retention");
-  await page.route("**/concordat.v1.Proposals/List", asAnOlderNode);
-  await page.reload();
-  await page.sees("council.why.open", { yes: 2, needed: 2 });
-  await expect(page.locator(".voting-rule")).toHaveText(page.t("council.rule.unstated"));
-  await page.unrouteAll({ behavior: "wait" });
   await fill(stage, page, "ville", "no");
   await page.press("council.vote.send");
   await page.sees("council.rule.vetoed");

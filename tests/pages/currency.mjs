@@ -276,7 +276,7 @@ async function board(stage) {
   await page.press("local:event.leave");
   await page.press("confirm");
   await page.locator("[data-receipt]").waitFor();
-  await page.go(`#/cases/${CONTRACT}/bank`); // the address in release 0.4
+  await page.go(`#/bank/${CONTRACT}`);
   await page.press("bank.do.pay.sum");
   await page.press("community.order");
   const file = linesOf(await page.saved("bank.download")).join();
@@ -298,7 +298,7 @@ async function newcomer(stage, page) {
   await page.sees("directory.stored");
   await page.go("#/person/galet.m17");
   await page.getByRole("heading", { name: "Mamie Rey" }).waitFor();
-  await page.go(`#/cases/${CONTRACT}/statements/-/bank-import`); // the address in release 0.4
+  await page.go(`#/bank/${CONTRACT}/statement`);
   const daysAgo = (count) => addDays(isoDay(Date.now()), -count); // only recent bookings are listed
   const entries = `${daysAgo(3)};50,00;Mamie;galet.m17\n${daysAgo(2)};9000,00;Mamie;galet.m17\n`;
   const statement = `Date;Montant;Nom;Libellé\n${entries}`;

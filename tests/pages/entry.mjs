@@ -1,5 +1,4 @@
-// Signing up and in, keys, who looked, and that nobody sees another's account. At level 3, where
-// the gateway's registrar changes keys; signin.mjs and key_sequences.mjs cover level 4.
+// Signing up and in, keys, who looked, and that nobody sees another's account.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash, createPrivateKey, createPublicKey } from "node:crypto";
@@ -191,10 +190,9 @@ async function lostIsOut(stage, { page, session }) {
   await page.reload();
   await page.reach("entry.code.go");
   assert.equal(await shown(), null);
-  for (const path of ["concordat.v1.Operator/Status", "desk/key-add"]) {
-    const body = path.startsWith("desk") ? { options: { key: keyOfCode(stage, LEA, "0") } } : {};
+  for (const path of ["concordat.v1.Operator/Status", "desk/party-export"]) {
     await stage.until(`${path} refuses the session`, async () => {
-      const { status, answer } = await session.post(path, body);
+      const { status, answer } = await session.post(path, {});
       assert.ok(status !== 200 || !path.startsWith("desk"), JSON.stringify(answer));
       return answer.reason === "SESSION_ENDED";
     });
@@ -219,26 +217,19 @@ async function renewAndLeave(stage, page, paper) {
   stage.ok("a new second key ends the old one; a key that she keeps outlives signing out until removed");
 }
 
-/** The page is loaded again before and after each of the desk's two jobs. */
+/** The page is loaded again before and after the request that exchanges the keys. */
 async function interrupted(stage) {
   const letter = await invite(stage, LEA, "--lost");
   assert.deepEqual([letter.new, letter.keys_ended], [false, 1]);
   const page = await stage.visit({ lang: "de", at: new URL(letter.address).hash });
   let target = "entry.code.go";
-  for (const [job, done, count] of [
-    ["key-add", false, 1],
-    ["key-add", true, 2],
-    ["key-revoke", false, 2],
-    ["key-revoke", true, 1],
-  ]) {
+  for (const isRecorded of [false, true]) {
     const held = [];
-    await page.route(`**/desk/${job}`, (one) => held.push(one), { times: 1 });
+    await page.route("**/concordat.v1.Ledger/Submit", (one) => held.push(one), { times: 1 });
     await page.press(target);
-    const route = await stage.until(`the page asks for ${job}`, () => held[0]);
-    await stage.until(`${job} is done`, async () => {
-      if (done) await route.fetch();
-      return (await keysOf(stage, LEA)).length === count;
-    });
+    const route = await stage.until("the page sends its request", () => held[0]);
+    if (isRecorded) await route.fetch();
+    assert.equal((await keysOf(stage, LEA)).includes(letter.key), !isRecorded);
     await page.goto(`${stage.url()}/`);
     await page.reload();
     await page.sees("entry.kept.begun");
@@ -267,6 +258,28 @@ async function tooManyKeys(stage, page) {
   await stage.run("party", "invite", "ledger.ville", "--as", "ville.officer", { exit: 2 });
   assert.equal((await keysOf(stage, LEA)).length, 16);
   stage.ok("the limit of keys is told; a party is invited by its own institution alone");
+}
+
+/** Before feature level 4, the ledger recorded no purpose with a key. */
+async function withoutPurpose(stage, { letter, paper }) {
+  const party = fresh("eva");
+  const [invitation, recovery] = [letter.code, paper].map((code) => keyOfCode(stage, party, code));
+  await stage.run("party", "add", party, "--key", invitation, "--as", "ville.officer");
+  await stage.run("key", "add", party, "--key", recovery, "--as", "ville.officer");
+  for (const code of [letter.code, paper]) {
+    const page = await stage.visit({ at: `#/join/${party}/${code}` });
+    await page.press("entry.code.go");
+    await page.sees("keys.restored.officer");
+    await page.go("#/keys/paper");
+    await page.sees("keys.officer");
+    await page.context().close();
+  }
+  assert.deepEqual((await keysOf(stage, party)).sort(), [invitation, recovery].sort());
+  const page = await stage.visit({ at: new URL((await invite(stage, party)).address).hash });
+  await page.press("entry.code.go");
+  await page.press("keys.paper.make");
+  await page.locator("[data-code]").waitFor();
+  stage.ok("codes without a purpose sign in; a new invitation lets her change keys again");
 }
 
 async function managersAndStaff(stage) {
@@ -326,4 +339,5 @@ await play(async (stage) => {
   await managersAndStaff(stage);
   await lostIsOut(stage, { page: first.page, session });
   await tooManyKeys(stage, await interrupted(stage));
-}, { lab: ["--level=3"] });
+  await withoutPurpose(stage, first);
+});

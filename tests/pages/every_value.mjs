@@ -157,5 +157,4 @@ async function test(stage) {
   process.stdout.write(await python(stage, sample, "read"));
 }
 
-// The mirror needs a profile that reads everything.
-await play(test, { strictReads: false });
+await play(test);

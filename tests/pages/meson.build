@@ -29,8 +29,7 @@ foreach name : [
   'sensors',
   'tax',
   'unit',
-  'upgrade_guide',
-  'upgrade_guide_0_4',
+  'upgrade',
 ]
   test(
     'pages_' + name,
@@ -75,17 +74,6 @@ foreach name, options : {
     suite: 'integration',
     depends: [concordat, concordatd, concordat_gateway, wrong_clock],
     timeout: 2400,
-  )
-endforeach
-foreach release : ['0.2.0', '0.3.0']
-  test(
-    'pages_released_keys_' + release.underscorify(),
-    find_program('/usr/bin/python3', 'python3'),
-    args: [files('run.py'), '--build', meson.project_build_root(), 'released_keys',
-      '--release', release],
-    suite: 'integration',
-    depends: [concordat, concordatd, concordat_gateway],
-    timeout: 1800,
   )
 endforeach
 test(

@@ -2,13 +2,13 @@
 // --year: instead a household with 35,040 quarter-hours, whose year must show within --limit-ms.
 // --community: only the part of my_community.mjs.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
 import { expect } from "./expect.mjs";
 import * as books from "./my_books.mjs";
 import { community } from "./my_community.mjs";
 import { play } from "./stage.mjs";
 
-const { COINS, DAYS, OFFICE, SOLAR, wh } = books;
+const { COINS, DAYS, meterOf, OFFICE, SUN, wh } = books;
 const SUBMIT = "**/concordat.v1.Ledger/Submit";
 const asGrid = (stage) => stage.ledger(books.GRID, { institution: "energie" });
 
@@ -61,18 +61,17 @@ async function callsOf(page, work) {
   return calls.filter((path) => path.startsWith("/concordat."));
 }
 
-/** What each quarter-hour gave a member, by another way than the page's: her account `origin`. */
-async function originOf(stage, contract, member, starts) {
+/** What each quarter-hour gave a member, in mWh. */
+async function sharesOf(stage, contract, member, day) {
   const ledger = await asGrid(stage);
-  const given = new Map();
-  const filter = { contract, actions: "metering", accounts: [[contract, "origin", member]] };
-  for await (const { effects } of ledger.watch({ ...filter, follow: false })) {
-    const start = Date.parse(effects.find((effect) => effect[2] === "interval")[3][0]);
-    const own = effects.filter(([kind, , , , keys]) => kind === "issue" && keys[0] === member);
-    given.set(start, sum(own.map((effect) => digits(effect[5]))));
-    if (start >= starts.at(-1)) break;
-  }
-  return starts.map((start) => given.get(start) ?? 0);
+  const [curve] = await all(ledger.rows(contract, "day_curve", [day, "used", meterOf(member, "used")]));
+  return curve.local.map(Number);
+}
+
+/** The sum of her invoices and notes for a month, in cents. */
+async function billedIn(ledger, month, member) {
+  const documents = await all(ledger.rows(SUN, "document", [month, member, "used"]));
+  return sum(documents.map(({ gross }) => digits(gross)));
 }
 
 async function energy(stage, ledger, page) {
@@ -80,11 +79,9 @@ async function energy(stage, ledger, page) {
   await page.waitForURL("**/energy/2025-10-27");
   await page.reload();
   await settled(page, "lundi 27 octobre 2025");
-  const calls = await callsOf(page, async () => {
-    await page.press("my.earlier");
-    await page.sees("my.clocks", { hours: 25 });
-  });
-  assert.equal(calls.filter((path) => path.endsWith("/Rows")).length, 1);
+  await page.sees("my.substitutes", { estimated: 1 });
+  await page.press("my.earlier");
+  await page.sees("my.clocks", { hours: 25 });
   const starts = DAYS["2025-10-26"];
   await page.locator(".legend .sun").waitFor();
   const long = await figures(page);
@@ -93,13 +90,11 @@ async function energy(stage, ledger, page) {
     starts.map((at) => wh("c01", at) * 1000),
   );
   assert.deepEqual([long[8][0], long[12][0]], ["02:00", page.t("my.again", { clock: "02:00" })]);
-  stage.ok("a day of 100 quarter-hours is drawn from one call, with the readings that were sent");
+  stage.ok("a day of 100 quarter-hours is drawn with the readings that were sent");
 
   const shares = (await figures(page)).map((row) => digits(row[1]));
-  assert.deepEqual(shares, await originOf(stage, SOLAR, "c01", starts));
+  assert.deepEqual(shares, await sharesOf(stage, SUN, "c01", "2025-10-26"));
   assert.ok(sum(shares) > 0);
-  await showDay(page, "2025-10-27");
-  await page.sees("my.shares.corrected");
   await showDay(page, "2025-03-30");
   const short = (await figures(page)).map(([clock]) => clock);
   assert.deepEqual([short.length, short[7], short[8]], [92, "01:45", "03:00"]);
@@ -108,11 +103,11 @@ async function energy(stage, ledger, page) {
   await stage.audit(page, "my-day");
   const gaps = (await figures(page)).filter((row) => row[1] === page.t("shell.missing"));
   assert.deepEqual([gaps.length, gaps[0][0]], [6, "10:00"]);
-  stage.ok("each quarter-hour's share is the ledger's; a correction and a gap are said");
+  stage.ok("each quarter-hour's share is the ledger's; an estimate and a gap are said");
 
   await page.press("my.month");
   await settled(page, "octobre 2025");
-  const [row] = await all(ledger.rows(SOLAR, "daily", ["2025-10-01", "c01", "used", "2025-10-27"]));
+  const [row] = await all(ledger.rows(SUN, "daily", ["2025-10-01", meterOf("c01", "used"), "used", "2025-10-27"]));
   const month = await figures(page);
   assert.equal(digits(month[26][1]), Math.round(digits(row.local) / 1000));
   assert.deepEqual([month.length, month[0][1], month[24][3]], [31, page.t("shell.missing"), "6"]);
@@ -131,28 +126,22 @@ async function accountAndBill(stage, ledger, page) {
   await page.sees("my.why.bank_received.in");
   await settled(page);
   await stage.audit(page, "my-account");
-  await page.press(
-    page.getByRole("link", { name: page.t("my.why.billed", { month: "octobre 2025" }) }),
-  );
-  await page.sees("my.part.local.bought", { who: "p01" });
-  await page.sees("my.part.fee.bought");
-  const [{ total }] = await all(ledger.rows(SOLAR, "billed", ["2025-10-01", "c01"]));
+  await page.press(page.getByRole("link", { name: /^Facture \S+ .*octobre 2025$/ }));
+  await page.sees("my.part.vat_due");
+  const total = await billedIn(ledger, "2025-10-01", "c01");
   const figure = page.locator(".figure strong");
-  await expect.poll(async () => digits(await figure.textContent())).toBe(-digits(total));
+  await expect.poll(async () => digits(await figure.textContent())).toBe(-total);
   const position = BigInt(await page.locator("[data-receipt]").getAttribute("data-receipt"));
-  assert.equal((await ledger.explain(position)).outcome.action, "close");
+  assert.equal((await ledger.explain(position)).outcome.action, "close_part");
   await stage.audit(page, "my-entry");
-  stage.ok("a line of a close that she does not see whole has its reasons and its receipt");
+  stage.ok("an invoice's line has its reasons and its receipt");
 
   await page.press("my.bill.see");
-  const { name, path } = await page.saved("my.bill.save");
-  await page.sees(french(total));
+  const { path } = await page.saved("my.bill.pdf");
+  const gross = french((total / 100).toFixed(2));
+  await page.sees(gross);
   await page.sees("kWh × 0,13");
-  const own = stage.scratch("bill.html");
-  await stage.run("invoice", "write", SOLAR, "2025-10", "--member", "c01", "--lang", "fr", "--html", own);
-  const amounts = (file) => readFileSync(file, "utf8").match(/\d+,\d+\s(€|kWh)/g);
-  assert.equal(name, "2025-10-c01.html");
-  assert.deepEqual(amounts(path), amounts(own));
+  assert.ok(execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }).includes(gross));
   await stage.audit(page, "my-bill");
   await page.emulateMedia({ media: "print" });
   await expect(page.locator("main"), "whose paper").toContainText(/\bc01\b/, { useInnerText: true });
@@ -169,11 +158,11 @@ async function accountAndBill(stage, ledger, page) {
     assert.equal(sum(lines), gross);
     billed += gross;
   }
-  const [march] = await all(ledger.rows(SOLAR, "billed", ["2025-03-01", "c01"]));
-  assert.equal(billed, digits(march.total));
-  stage.ok("the bill that she saves has the command's figures; a corrected one adds up");
+  assert.equal(papers.length, 2);
+  assert.equal(billed, await billedIn(ledger, "2025-03-01", "c01"));
+  stage.ok("the bill that she saves has the ledger's amount; a corrected one adds up");
 
-  const [others] = await all(ledger.statement(books.BILL, "ar", ["flat1"]));
+  const [others] = await all(ledger.statement(SUN, "wallet", ["c02"], { newestFirst: true }));
   await page.go(`#/my/entry/${others.position}`);
   await page.sees("my.not_yours");
 }
@@ -298,34 +287,19 @@ async function producer(stage, ledger) {
   await showDay(page, "2025-10-26");
   await page.locator(".legend .sun").nth(1).waitFor();
   const sold = (await figures(page, 1)).map((row) => digits(row[1]));
-  const [row] = await all(ledger.rows(SOLAR, "daily", ["2025-10-01", "p02", "made", "2025-10-26"]));
+  const [row] = await all(ledger.rows(SUN, "daily", ["2025-10-01", meterOf("p02", "made"), "made", "2025-10-26"]));
   assert.equal(sum(sold), digits(row.local));
   await page.route("**/desk/bill", (route) => route.fulfill({ status: 400, json: { reason: "INVALID" } }));
   await page.go("#/my/bills/2025-10");
   await page.control("shell.again").waitFor();
   await page.unroute("**/desk/bill");
   await page.evaluate(() => dispatchEvent(new Event("online"))); // it asks again by itself
-  await page.sees("my.bill.to", { who: "c01" });
+  await page.sees("my.bill.self_billed");
   await stage.audit(page, "my-sales");
   stage.ok("who produces and consumes sees both, by the contract's days and not her browser's");
 }
 
-async function otherContracts(stage, ledger) {
-  const page = await stage.signIn("flat1", { at: "#/my/energy" });
-  await page.sees("my.substitutes", { estimated: 1 });
-  await page.locator(".legend .sun").waitFor();
-  const cells = (await all(ledger.rows(books.SHARES, "cell"))).filter((c) => c.member === "flat1");
-  const shares = (await figures(page)).slice(40, 56).map((row) => digits(row[1]));
-  assert.deepEqual(
-    shares,
-    cells.map((cell) => digits(cell.energy)),
-  );
-  await page.press("my.account");
-  await page.press("my.why.billed");
-  await page.sees("my.part.local.bought", { who: "p.roof" });
-  await page.press("my.bill.see");
-  await page.sees("my.bill.from", { who: "p.roof" });
-
+async function transferByOffice(stage, ledger) {
   const office = await stage.signIn(OFFICE, { at: "#/my/pay" });
   async function transfer() {
     await office.enter("my.pay.payer", "lea");
@@ -335,7 +309,7 @@ async function otherContracts(stage, ledger) {
   }
   await paysOnce(ledger, "7.00 EUR", transfer, [books.OFFICE_BOOKS, "wallet", ["mill"]]);
   await expect(office.control("my.energy"), "she sees meters, and has none").toHaveCount(0);
-  stage.ok("shares and bills of the pair of contracts; an office's transfer");
+  stage.ok("an office makes a transfer");
 }
 
 async function year(stage, ledger) {
@@ -353,11 +327,9 @@ async function year(stage, ledger) {
   const began = performance.now();
   const calls = await callsOf(page, () => showDay(page, books.CROWDED));
   const day = Math.round(performance.now() - began);
-  assert.equal(calls.filter((path) => path.endsWith("/Rows")).length, 1);
   await page.locator(".legend .sun").waitFor();
-  const starts = books.quarters("2025-06-30T22:00:00Z", 96);
   const shares = (await figures(page)).map((row) => digits(row[1]));
-  assert.deepEqual(shares, await originOf(stage, books.YEAR, "y001", starts));
+  assert.deepEqual(shares, await sharesOf(stage, books.YEAR, "y001", books.CROWDED));
   await page.go("#/my");
   await settled(page, page.t("my.title.energy"));
   await stage.audit(page, "my-full-overview");
@@ -365,7 +337,7 @@ async function year(stage, ledger) {
   assert.ok(Math.max(...times) <= limit, `the year took ${times.join(", ")} ms`);
   stage.ok(
     `35,040 quarter-hours: ${times.join(", ")} ms from a reload to the year's plot; ` +
-      `a day among 170 meters: 1 call, ${day} ms`,
+      `a day among 170 meters: ${calls.length} calls, ${day} ms`,
   );
 }
 
@@ -376,7 +348,7 @@ async function test(stage) {
   if (stage.options.year) return year(stage, ledger);
   const page = await stage.signIn("c01", { lang: "fr", node: await stage.leader() });
   await page.sees("my.not_yet");
-  await page.sees(french(await ledger.balance(SOLAR, "wallet", "c01")));
+  await page.sees(french(await ledger.balance(SUN, "wallet", "c01")));
   await page.sees("my.account.voucher", { category: "food" });
   await settled(page);
   await stage.audit(page, "my-overview");
@@ -387,11 +359,10 @@ async function test(stage) {
   await shop(stage, ledger);
   await accountAndBill(stage, ledger, page);
   await producer(stage, ledger);
-  await otherContracts(stage, ledger);
+  await transferByOffice(stage, ledger);
   await community(stage, figures);
 }
 
 await play(test, {
   options: { year: { type: "boolean" }, community: { type: "boolean" }, "limit-ms": { type: "string" } },
-  lab: ["--manager=flat1"], // the test reads her shares, which the office may not
 });

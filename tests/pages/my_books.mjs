@@ -2,9 +2,9 @@
 // readings of 2025, a year that is past whenever the test runs.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { deployCommunity } from "./community_contract.mjs";
 
-export const [SOLAR, KEYS, SHARES, BILL] = ["sun.one", "sun.keys", "sun.shares", "sun.bill"];
-export const [YEAR, COINS, OFFICE_BOOKS] = ["sun.year", "coins.town", "books.office"];
+export const [SUN, YEAR, COINS, OFFICE_BOOKS] = ["sun.one", "sun.year", "coins.town", "books.office"];
 export const [OFFICE, GRID] = ["pmo.roquefort", "enedis"];
 export const QUARTER_MS = 900_000;
 export const NOON = Date.parse("2025-10-27T11:00:00Z");
@@ -13,7 +13,7 @@ export function quarters(from, count) {
   return Array.from({ length: count }, (_, at) => Date.parse(from) + at * QUARTER_MS);
 }
 
-/** The nights on which the clocks change in Paris, a day with a gap, and one that is corrected. */
+/** The nights on which the clocks change in Paris, a day with a gap, and one with an estimate. */
 export const DAYS = {
   "2025-03-30": quarters("2025-03-29T23:00:00Z", 92),
   "2025-10-25": quarters("2025-10-24T22:00:00Z", 96),
@@ -32,23 +32,24 @@ export function wh(meter, start) {
   return Math.round(Math.max(0, 25 - (hour - 11) ** 2) * (7 + (day % 4)) * season);
 }
 
-function slot(start, made, used, read = wh) {
-  const side = (meters) => meters.map((meter) => ({ meter, energy: `${read(meter, start)} Wh` }));
-  return { start: new Date(start), made: side(made), used: side(used) };
+/** A party has one meter in each direction. */
+export const meterOf = (party, side) => `${party}.${side}`;
+
+/** The arguments of `metering_day`. `read` gives undefined for a gap. */
+function curves(day, starts, made, used, read = wh) {
+  const curve = (side) => (party) => ({
+    meter: meterOf(party, side),
+    energy: starts.map((start) => (read(party, start) ?? -0.001) * 1000),
+    ...(starts.includes(NOON) && party === "c01" && { substitutes: starts.map((start) => start === NOON) }),
+  });
+  return { day, no: 1, made: made.map(curve("made")), used: used.map(curve("used")) };
 }
 
-async function deploy(stage, file, name, words = {}) {
-  const changes = {
-    ...{ '"grid.operator"': `"${GRID}"`, '"pmo.bourg"': `"${OFFICE}"` },
-    ...{ '"bank.cooperative"': `"${OFFICE}"`, '"association.board"': `"${OFFICE}"` },
-    ...{ "solar.keys": KEYS, "solar.shares": SHARES, ...words },
-  };
+async function deploy(stage, file, name) {
   const text = readFileSync(join(stage.root, "contracts", file), "utf8")
-    .split('\ntest "')[0]
     .replace(/^contract .*/m, `contract ${name} version 1 effective 2025-01-01`)
-    .replace("window_months: int = 14", "window_months: int = 1400");
-  const changed = Object.entries(changes).reduce((all, [a, b]) => all.replaceAll(a, b), text);
-  await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, changed));
+    .replace(/"(pmo\.bourg|bank\.cooperative|association\.board)"/g, `"${OFFICE}"`);
+  await stage.run("contract", "deploy", stage.scratch(`${name}.rules`, text.split('\ntest "')[0]));
 }
 
 async function enter(ledger, as, contract, event, all, size = 100) {
@@ -58,55 +59,36 @@ async function enter(ledger, as, contract, event, all, size = 100) {
   }
 }
 
-function admissions(made, used) {
-  const price = "0.13 EUR/kWh";
-  return [...made.map((meter) => ({ meter, price })), ...used.map((meter) => ({ meter }))];
+async function startCommunity(stage, ledger, name, made, used) {
+  const terms = { window_months: 1400, energy_price: "0.13 EUR/kWh" };
+  await deployCommunity(stage, { name, effective: "2025-01-01", parties: { organiser: OFFICE, grid: GRID }, terms });
+  await enter(ledger, OFFICE, name, "admit", [
+    ...made.map((owner) => ({ owner, meter: meterOf(owner, "made"), price: "0.1 EUR/kWh" })),
+    ...used.map((owner) => ({ owner, meter: meterOf(owner, "used") })),
+  ], 20);
 }
 
-async function solar(ledger) {
+async function bill(stage, name, ...months) {
+  await stage.run("community", "settle", name, "--as", OFFICE);
+  for (const month of months) await stage.run("community", "close", name, month);
+}
+
+async function sun(stage, ledger) {
   const [made, used] = [
     ["p01", "p02"],
     ["c01", "c02", "p02"],
   ];
-  await enter(ledger, OFFICE, SOLAR, "admit", admissions(made, used));
-  for (const [day, starts] of Object.entries(DAYS)) {
-    const read = (start) => used.filter((meter) => meter !== "c01" || !GAP.includes(start));
-    const slots = starts.map((start) => slot(start, made, read(start)));
-    await enter(ledger, GRID, SOLAR, "metering", slots);
-    // Other records between the days, so that no position follows from a time.
-    await enter(ledger, OFFICE, SOLAR, "admit", admissions([], [`new.${day}`]));
-  }
-  const more = (meter, start) => wh(meter, start) + (meter === "c02" ? 900 : 0);
-  await enter(ledger, GRID, SOLAR, "correct", [{ ...slot(NOON, made, used, more), no: 1 }]);
-  await enter(ledger, OFFICE, SOLAR, "close", [{ period: "2025-03-01" }, { period: "2025-10-01" }]);
-  const spring = DAYS["2025-03-30"][50];
-  const large = (meter, start) => wh(meter, start) + (meter === "c02" ? 0 : 3000);
-  await enter(ledger, GRID, SOLAR, "correct", [{ ...slot(spring, made, used, large), no: 1 }]);
-  await enter(ledger, OFFICE, SOLAR, "close", [{ period: "2025-03-01" }]);
-  const payment = { ref: "b1", who: "c01", amount: "0.10 EUR", booked: "2025-11-05" };
-  await enter(ledger, OFFICE, SOLAR, "bank_received", [payment]);
-}
-
-async function shares(ledger) {
-  const since = "2025-10-01";
-  const points = ["p.roof", "flat1", "flat2"].map((meter) => {
-    return { side: meter === "p.roof" ? "made" : "used", meter, since };
-  });
-  await enter(ledger, OFFICE, KEYS, "join", points);
-  const slots = DAYS["2025-10-27"].slice(40, 56).map((start) => {
-    return { ...slot(start, ["p.roof"], ["flat1", "flat2"]), revision: 1 };
-  });
-  slots[0].used[0].substitute = true;
-  await enter(ledger, GRID, SHARES, "metering", slots);
-  await enter(ledger, "p.roof", BILL, "set_tariff", [{ code: "day", since, price: "0.2 EUR/kWh" }]);
-  const vat = { code: "vat", since, rate: "20 pct", reverse: false };
-  await enter(ledger, "p.roof", BILL, "set_vat", [vat]);
-  const lines = [];
-  for await (const { producer, member, energy } of ledger.rows(SHARES, "supply")) {
-    const sale = { kind: "local", payer: member, payee: producer, energy };
-    lines.push({ no: lines.length + 1, ...sale, tariff: "day", vat: "vat" });
-  }
-  await enter(ledger, OFFICE, BILL, "settle", [{ period: since, revision: 1, lines }]);
+  await startCommunity(stage, ledger, SUN, made, used);
+  const withGap = (party, start) => (party === "c01" && GAP.includes(start) ? undefined : wh(party, start));
+  const days = Object.entries(DAYS).map(([day, starts]) => curves(day, starts, made, used, withGap));
+  await enter(ledger, GRID, SUN, "metering_day", days, 1);
+  await bill(stage, SUN, "2025-03", "2025-10");
+  const spring = DAYS["2025-03-30"];
+  const large = (party, start) => wh(party, start) + (party !== "c02" && start === spring[50] ? 3000 : 0);
+  await enter(ledger, GRID, SUN, "metering_day", [{ ...curves("2025-03-30", spring, made, used, large), no: 2 }]);
+  await bill(stage, SUN, "2025-03");
+  const payment = (who) => ({ ref: who, who, amount: "0.10 EUR", booked: "2025-11-05" });
+  await enter(ledger, OFFICE, SUN, "bank_received", ["c01", "c02"].map(payment), 1);
 }
 
 async function coins(ledger) {
@@ -123,34 +105,30 @@ async function coins(ledger) {
 }
 
 export async function fill(stage) {
-  for (const party of [OFFICE, GRID, "c01", "p.roof"]) await stage.party(party);
-  await deploy(stage, "solar.rules", SOLAR);
-  await deploy(stage, "solar-keys.rules", KEYS, { "since > today()": "true" });
-  await deploy(stage, "solar-shares.rules", SHARES);
-  await deploy(stage, "solar-bill.rules", BILL);
+  for (const party of [OFFICE, GRID, "c01"]) await stage.party(party);
   await deploy(stage, "local.rules", COINS);
   await deploy(stage, "transfer.rules", OFFICE_BOOKS);
   const ledger = await stage.ledger(OFFICE);
-  for (const part of [solar, shares, coins]) await part(ledger);
+  await sun(stage, ledger);
+  await coins(ledger);
 }
 
 export const YEAR_STARTS = quarters("2024-12-31T23:00:00Z", 35_040);
 export const CROWDED = "2025-07-01";
 
-/** Two households and a roof for a year; on one day as many meters as the contract takes. */
+/** Two households and a roof for a year; on one day 170 meters. */
 export async function fillYear(stage) {
   const numbered = (prefix, count) =>
     Array.from({ length: count }, (_, at) => `${prefix}${`${at + 1}`.padStart(3, "0")}`);
   const [made, used] = [numbered("py", 20), numbered("y", 150)];
-  await deploy(stage, "solar.rules", YEAR);
   const ledger = await stage.ledger(OFFICE);
-  await enter(ledger, OFFICE, YEAR, "admit", admissions(made, used));
-  const first = YEAR_STARTS.indexOf(Date.parse("2025-06-30T22:00:00Z"));
-  const few = (start) => slot(start, made.slice(0, 1), used.slice(0, 2));
-  const all = (start) => slot(start, made, used);
-  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(0, first).map(few), 384);
-  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(first, first + 96).map(all), 4);
-  await enter(ledger, GRID, YEAR, "metering", YEAR_STARTS.slice(first + 96).map(few), 384);
-  const months = numbered("", 12).map((month) => ({ period: `2025-${month.slice(1)}-01` }));
-  await enter(ledger, OFFICE, YEAR, "close", months, 1);
+  await startCommunity(stage, ledger, YEAR, made, used);
+  const inParis = new Intl.DateTimeFormat("sv", { timeZone: "Europe/Paris" });
+  const days = Map.groupBy(YEAR_STARTS, (start) => inParis.format(start));
+  const few = [...days].map(([day, starts]) => curves(day, starts, made.slice(0, 1), used.slice(0, 2)));
+  await enter(ledger, GRID, YEAR, "metering_day", few, 5);
+  const groups = [[made, []], ...[0, 30, 60, 90, 120].map((at) => [[], used.slice(at, at + 30)])];
+  const crowd = groups.map((group, at) => ({ ...curves(CROWDED, days.get(CROWDED), ...group), no: at + 2 }));
+  await enter(ledger, GRID, YEAR, "metering_day", crowd, 1);
+  await bill(stage, YEAR, ...numbered("", 12).map((month) => `2025-${month.slice(1)}`));
 }

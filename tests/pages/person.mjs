@@ -129,7 +129,7 @@ async function moreActions(stage, page) {
 
 async function careOfficer(stage) {
   const { child } = stage.story.timesheet;
-  const page = await stage.signIn(OFFICER, { at: `#/care/client/${child}` });
+  const page = await stage.signIn(OFFICER, { at: `#/person/${child}` });
   await expect(page.locator("h1")).toHaveText("Noor de Vries");
   await page.go("#/");
   await find(page, "b-1041", "B-1041");

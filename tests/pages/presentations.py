@@ -117,7 +117,8 @@ def check(path):
 
 
 for contract in [*ROOT.glob("contracts/*.rules"), *ROOT.glob("contracts/released/*/*.rules")]:
-    check(contract)
+    if (ROOT / "contracts" / contract.name).exists():
+        check(contract)
 for file in FILES.values():
     assert isinstance(file.get("staff", ""), str), file["staff"]
     for key, texts in file["labels"].items():

@@ -46,7 +46,6 @@ await play(
   {
     options: { only: { type: "string", multiple: true }, visits: { type: "string", default: "3" } },
     lab: [
-      ...["--invitation-days=30", "--set-gateway=signed_changes=true"],
       ...["--zone=UTC", "--gateway-host=localhost", ...MANAGERS.map((one) => `--manager=${one}`)],
     ],
   },

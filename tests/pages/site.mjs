@@ -7,7 +7,6 @@ import { strFromU8, unzipSync } from "fflate";
 import { signAndReturn } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { evict, step } from "./journey.mjs";
-import { Release, restart } from "./released.mjs";
 import { CONTRACT, LAB_OPTIONS, Town } from "./site_town.mjs";
 import { play } from "./stage.mjs";
 
@@ -278,11 +277,9 @@ async function lostPhone(stage, town, { page: lost, resident }) {
   await page.context().close();
 }
 
-/** The gateway of the social services has the same host name as the site, and serves the pages of release 0.4. */
+/** The gateway of the social services has the same host name as the site, and shows only the first ledger. */
 async function olderPasskey(stage, town) {
   const { tax, care } = town;
-  const { site } = new Release("0.4.0");
-  await restart(stage, ["social/gateway"], (text) => text.replace(/^pages:.*/m, `pages: ${JSON.stringify(site)}`));
   const [page, resident] = [await town.phone({ node: "social" }), await town.resident(tax, care)];
   await createPasskey(page, tax, resident);
   assert.ok(atob((await passkeysOn(page))[0].userHandle).startsWith(`${resident.tax.party} `));
@@ -292,7 +289,7 @@ async function olderPasskey(stage, town) {
   await page.press("keys.paper.make");
   await expect(page.locator("[data-code]")).toHaveCount(2);
   await comeBack(page, tax, care);
-  stage.ok("a passkey that release 0.4 has made signs in, and takes a care account");
+  stage.ok("a passkey from before the site had several ledgers signs in, and takes a care account");
   await page.context().close();
 }
 

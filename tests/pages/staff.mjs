@@ -13,6 +13,5 @@ await play(
     options: { only: { type: "string" } },
     // Under its default origin a lab needs no backups, and has other remedies.
     lab: ["--origin=concordat.example/town"],
-    strictReads: false,
   },
 );

@@ -227,11 +227,10 @@ class Stage extends Lab {
 /**
  * Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`.
  * `story` starts from `deploy/demo STORY` instead of an empty ledger, with `zone` and in `release`.
- * A test that checks the pages against what an officer reads turns `strictReads` off.
  * `largeText`, like --large-text, also audits residents' screens with text at 200 %.
  */
 export async function play(test, how = {}) {
-  const { options = {}, lab = [], strictReads = true, largeText = false, ...start } = how;
+  const { options = {}, lab = [], largeText = false, ...start } = how;
   const large = { type: "boolean", default: largeText };
   const common = { "lab": { type: "string" }, "shots": { type: "string" }, "large-text": large };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);

@@ -1,6 +1,5 @@
 // A household types addresses of pages, calls and desk that name its neighbour. Part of entry.mjs.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 
 export const PAY = "transfer.roquefort";
 /** The neighbour's one payment, in any language and as quanta. */
@@ -88,11 +87,9 @@ async function typeCalls(stage, { post }, { own, other, position }) {
 }
 
 async function typeDesk(stage, { post }, { other }) {
-  const key = readFileSync(`${await stage.party(other)}.pub`, "utf8").match(/ed25519:\S+/)[0];
   const { desk } = await (await fetch(`${stage.url()}/profile.json`)).json();
-  const named = { contract: PAY, month: "2026-07" };
+  const base = { contract: PAY, month: "2026-07" };
   for (const job of desk) {
-    const base = job.startsWith("key-") ? { key } : named;
     for (const options of [base, { ...base, party: other }, { ...base, member: other }]) {
       const { status, answer, text } = await post(`desk/${job}`, { options });
       assert.ok(status !== 200 || answer.exit !== 0, `${job} ${JSON.stringify(options)}: ${text}`);

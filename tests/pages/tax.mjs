@@ -228,7 +228,7 @@ async function roll(stage, office) {
 }
 
 async function bank(stage, office, page) {
-  await office.go(`${HOME}/bank/-/export`); // the address in release 0.4
+  await office.go(HOME.replace("cases", "bank"));
   await office.press("bank.do.collect.sum");
   await office.control("community.order").waitFor();
   const day = (ahead) => new Date(Date.now() + ahead * 864e5).toISOString().slice(0, 10);

@@ -13,7 +13,6 @@ import type { Bank } from "./contract";
 /** A bank account, as an import sees it. */
 export interface Account {
   of: Bank;
-  people: File;
   /** The other contracts that use it. If there are any, every `who` is CONTRACT/WHO. */
   others: string[];
   /** A community's own money and fees are those of its organiser. */
@@ -104,11 +103,11 @@ export interface Booking extends Job<Report, Args> {
 const BOOKINGS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
 const ACTIONS = [...BOOKINGS, "bank_withdraw", "assign_advance"];
 
-export async function accountOf(of: Bank, people: File, others: string[]): Promise<Account> {
+export async function accountOf(of: Bank, others: string[]): Promise<Account> {
   const admit = isCommunity(of.schema)
     ? of.schema.events.find(({ name }) => name === "admit")
     : undefined;
-  return { of, people, others, organiser: admit?.signers?.parties[0] };
+  return { of, others, organiser: admit?.signers?.parties[0] };
 }
 
 /** A large batch is recorded in parts: NAME, NAME~0001 and so on. */
@@ -160,7 +159,7 @@ const essence: Essence<Report, Args> = ({ report, events }) => [report?.booked, 
 
 /** A preview, which stores nothing. Without statements, it matches the kept entries again. */
 export async function runImport(
-  { of, people, others, organiser }: Account,
+  { of, others, organiser }: Account,
   options: Record<string, string> = {},
   statements: File[] = [],
 ): Promise<Booking> {
@@ -170,7 +169,7 @@ export async function runImport(
       { name: "bank-import", actions: ACTIONS, of, others, as: visit(), essence },
       {
         options: { ...options, ...more, fees: of.mayBook ? fees : "", with: others.join("\n") },
-        files: [...filesOf("statement", statements), ...filesOf("people", [people])],
+        files: filesOf("statement", statements),
       },
     );
   async function keep(): Promise<void> {

@@ -1,7 +1,7 @@
 /** A file is written only when it is downloaded, so the archive knows whether it ever was. */
 import { useState } from "preact/hooks";
+import { hasStoredList } from "../directory/list";
 import { type Job, runJob } from "../jobs/job";
-import { peopleListOf } from "../jobs/parts";
 import { cache } from "../shell/cache";
 import { Action, save } from "../shell/controls";
 import { Notice } from "../shell/layout";
@@ -70,13 +70,11 @@ export function useDownload(of: Bank) {
   async function download(batch: string, edition: string | undefined): Promise<void> {
     setLast(undefined);
     const ordered = orderedHere(of, batch);
-    const people = await peopleListOf(of.name);
-    if (people === undefined) throw new UserError(t("community.bank.help"));
+    if (!(await hasStoredList(of.name))) throw new UserError(t("community.bank.help"));
     const done: Result = await runJob(
       { name: "bank-file", actions: [], of, as: visit() },
       {
         options: { batch, edition: edition ?? ordered?.edition ?? "", text: ordered?.text ?? "" },
-        files: [{ role: "people", file: people }],
       },
     );
     for (const file of done.files) save(file.name, file.content);

@@ -1,6 +1,8 @@
 /** What `bank export` would order, and for which day, as the job `bank-due` finds it. */
+
+import { hasStoredList } from "../directory/list";
 import { type Job, runJob } from "../jobs/job";
-import { peopleListOf } from "../jobs/parts";
+import { storedFileOf } from "../jobs/parts";
 import { cache, changeCount, LIVE } from "../shell/cache";
 import type { Finding } from "../shell/findings";
 import { sent } from "../shell/receipt";
@@ -57,13 +59,12 @@ async function askWithoutList(of: Bank): Promise<Due> {
   return { ...report, exit, findings };
 }
 
-async function ask(of: Bank, people: File, known?: string[]): Promise<Due> {
+async function ask(of: Bank, known?: string[]): Promise<Due> {
   const run = (related: string[]): Promise<Job<Report, never>> =>
     runJob(
       { name: "bank-due", actions: [], of, as: visit() },
       {
         options: { with: related.join("\n"), "max-bills": `${BILLS_MAX}` },
-        files: [{ role: "people", file: people }],
       },
     );
   const { report, exit, findings } = await withRelated(run, known);
@@ -73,7 +74,8 @@ async function ask(of: Bank, people: File, known?: string[]): Promise<Due> {
 interface Run {
   result: Promise<Due>;
   related?: string[] | undefined;
-  people: File | undefined;
+  /** The list that it has read: whether there is one, or the file that she has just stored. */
+  list: File | boolean;
   /** When it began: the changes of the ledger, and this page's own requests. */
   changes: number;
   requests: number;
@@ -84,12 +86,12 @@ interface Run {
 /** One at a time: a party may run only three jobs, and the screens have their own. */
 let queue: Promise<unknown> = Promise.resolve();
 
-function start(of: Bank, people: File | undefined, related?: string[]): Run {
+function start(of: Bank, list: Run["list"], related?: string[]): Run {
   async function timed(): Promise<Due> {
     const began = performance.now();
     run.restsUntil = Infinity;
     try {
-      const due = await (people ? ask(of, people, related) : askWithoutList(of));
+      const due = await (list ? ask(of, related) : askWithoutList(of));
       const now = performance.now();
       run.related = due.related;
       run.restsUntil = now + Math.max(REST_MIN_MS, REST_FACTOR * (now - began));
@@ -102,7 +104,7 @@ function start(of: Bank, people: File | undefined, related?: string[]): Run {
   const result = queue.then(timed);
   const run: Run = {
     result,
-    people,
+    list,
     changes: changeCount(),
     requests: sent.size,
     restsUntil: Infinity,
@@ -125,20 +127,20 @@ async function refreshAfterRest(run: Run): Promise<void> {
  */
 export async function dueOf(of: Bank): Promise<Due | undefined> {
   if (!of.mayOrder) return undefined;
-  const people = await peopleListOf(of.name);
-  if (!site().desk.includes(people ? "bank-due" : "bank-owed")) return undefined;
+  const list = storedFileOf(of.name) ?? (await hasStoredList(of.name));
+  if (!site().desk.includes(list ? "bank-due" : "bank-owed")) return undefined;
   const key = ["bank due", of.name];
   const last = cache.getQueryData<Run>(key);
   if (
     last !== undefined &&
-    last.people === people &&
+    last.list === list &&
     last.requests === sent.size &&
     performance.now() < last.restsUntil
   ) {
     if (last.changes !== changeCount()) await refreshAfterRest(last);
     return last.result;
   }
-  const run = start(of, people, last?.related);
+  const run = start(of, list, last?.related);
   cache.setQueryData(key, run);
   return run.result;
 }

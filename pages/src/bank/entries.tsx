@@ -28,15 +28,15 @@ import { savedSharing } from "./sharing";
 import { entryFigures, waitingOf } from "./waiting";
 import { billsOf, partsOf } from "./who";
 
-type Props = { of: Bank; people: File };
+type Props = { of: Bank };
 type Result = { job: Booking; report: Report };
 
 /** An entry is matched again only with all the contracts of the import that kept it. */
-async function sharedAccountOf({ of, people }: Props): Promise<Account> {
+async function sharedAccountOf({ of }: Props): Promise<Account> {
   const [saved, { entries }] = await Promise.all([savedSharing(of.name), waitingOf(of)]);
   const all = new Set([...saved, ...entries.flatMap(({ contracts }) => contracts)]);
   all.delete(of.name);
-  return accountOf(of, people, [...all]);
+  return accountOf(of, [...all]);
 }
 
 async function resultOf(account: Account, options?: Record<string, string>): Promise<Result> {
@@ -133,7 +133,7 @@ export function WaitingEntries(props: Props) {
     // A tab may have closed between a booking and `tidy`, or a command may have made the booking.
     if (result && result.report.kept.length < waiting.entries.length) await result.job.keep();
     return { account, result };
-  }, [of.name, props.people]);
+  }, [of.name]);
   return (
     <Loaded load={load}>
       {({ account, result }) => (
@@ -227,7 +227,7 @@ function useEntries(props: Props) {
   return useLoad(async () => {
     const account = await sharedAccountOf(props);
     return { account, ...(await resultOf(account)) };
-  }, [props.of.name, props.people]);
+  }, [props.of.name]);
 }
 
 /** `reference` is that of a waiting entry, or of any booking of a payment. */

@@ -1,5 +1,5 @@
 /** Runs `bank export` for a preview, and checks that its requests order what the page shows. */
-import { filesOf, type Job, runJob } from "../jobs/job";
+import { type Job, runJob } from "../jobs/job";
 import { insist, type Unsigned } from "../outbox/requests";
 import { visit } from "../shell/visit";
 import { type Bank, banks, type Way } from "./contract";
@@ -42,7 +42,6 @@ type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most" | "re
 export type Export = Job<Report, Arguments & { whom: string[]; amounts?: string[] }>;
 type Asked = {
   options: Record<string, string>;
-  people: File;
   released: string[];
   related?: string[];
 };
@@ -71,17 +70,15 @@ function checkSetOffsAcross(of: Bank, job: Export): void {
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other set-offs than those shown");
 }
 
-/** The contracts of release 0.5 take no amounts. */
 function checkAmounts({ report, events }: Export): void {
   const signed = events.flatMap(({ args }) => args.amounts ?? []);
-  if (signed.length === 0) return;
   const shown = (report?.batches ?? []).flatMap(({ orders }) => orders.map(({ amount }) => amount));
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other amounts than those shown");
 }
 
 /** It writes no file: the archive is to have only those that were downloaded. */
 export async function exportOf(of: Bank, asked: Asked): Promise<Export> {
-  const { options, people, released } = asked;
+  const { options, released } = asked;
   const hers = (await banks()).filter(({ mayOrder }) => mayOrder).map(({ name }) => name);
   const run = (related: string[]): Promise<Export> =>
     runJob(
@@ -93,7 +90,6 @@ export async function exportOf(of: Bank, asked: Asked): Promise<Export> {
           release: released.join("\n"),
           with: related.join("\n"),
         },
-        files: filesOf("people", [people]),
       },
     );
   const job = await withRelated(run, asked.related);

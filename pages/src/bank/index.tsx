@@ -24,12 +24,12 @@ import { Overview } from "./overview";
 import { Statements } from "./statements";
 import { WithdrawalPage } from "./withdrawal";
 
-function WithList({ of, children }: { of: Bank; children(people: File): ComponentChildren }) {
-  const { people, field } = usePeople(of);
+function WithList({ of, children }: { of: Bank; children: ComponentChildren }) {
+  const { hasList, field } = usePeople(of);
   return (
     <>
       {field}
-      {people && children(people)}
+      {hasList && children}
     </>
   );
 }
@@ -37,7 +37,9 @@ function WithList({ of, children }: { of: Bank; children(people: File): Componen
 function StatementPage({ of }: { of: Bank }) {
   return (
     <Page title={t("bank.import")} lead={of.title()}>
-      <WithList of={of}>{(people) => <Statements of={of} people={people} />}</WithList>
+      <WithList of={of}>
+        <Statements of={of} />
+      </WithList>
       <BackLink href={bankHref(of)} />
     </Page>
   );
@@ -46,7 +48,9 @@ function StatementPage({ of }: { of: Bank }) {
 function EntryPage({ of, reference }: { of: Bank; reference: string }) {
   return (
     <Page title={t("bank.entry.title")} lead={of.title()}>
-      <WithList of={of}>{(people) => <OneEntry {...{ of, people, reference }} />}</WithList>
+      <WithList of={of}>
+        <OneEntry {...{ of, reference }} />
+      </WithList>
     </Page>
   );
 }
@@ -54,7 +58,9 @@ function EntryPage({ of, reference }: { of: Bank; reference: string }) {
 function BookingsPage({ of, party }: { of: Bank; party?: string }) {
   return (
     <Page title={t("bank.bookings")} lead={of.title()}>
-      <WithList of={of}>{(people) => <RecentBookings {...{ of, people, party }} />}</WithList>
+      <WithList of={of}>
+        <RecentBookings {...{ of, party }} />
+      </WithList>
       <BackLink href={bankHref(of)} />
     </Page>
   );

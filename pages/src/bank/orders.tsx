@@ -14,6 +14,7 @@ import { Card, Columns, Figure, Notice, Page, Totals } from "../shell/layout";
 import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
 import { knownName, useNames } from "../shell/names";
+import { UpToDate } from "../shell/up-to-date";
 import { t } from "../shell/words";
 import { DayField } from "../values/day-field";
 import { type Bank, bankHref, type Way } from "./contract";
@@ -234,12 +235,11 @@ function SettingsForm(props: { value: Settings; onValue(value: Settings): void; 
 interface PreviewProps {
   of: Bank;
   way: Way;
-  people: File;
   proposal: Proposal;
   related: string[] | undefined;
 }
 
-export function Preview({ of, way, people, proposal, related }: PreviewProps) {
+export function Preview({ of, way, proposal, related }: PreviewProps) {
   // The day is not kept: the next file is for other invoices.
   const draft = useDraft<Omit<Settings, "due">>(["orders", of.name, way]);
   const [typed, setTyped] = useState<Settings>({
@@ -252,7 +252,7 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
   const { settings, released } = asked;
   // Only an earlier day than the proposed one is meant to debit people before theirs.
   const options = { ...settings, only: way, "as-announced": `${settings.due >= proposal.due}` };
-  const load = useLoad(() => exportOf(of, { options, people, released, related }), [asked]);
+  const load = useLoad(() => exportOf(of, { options, released, related }), [asked]);
   function ask(released: string[]): void {
     draft.edit({ text: typed.text, edition: typed.edition });
     setAsked({ settings: typed, released });
@@ -292,13 +292,13 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
   );
 }
 
-function Proposed({ of, way, people }: Pick<PreviewProps, "of" | "way" | "people">) {
+function Proposed({ of, way }: Pick<PreviewProps, "of" | "way">) {
   return (
     <Loaded load={useLoad(() => dueOf(of), [])} waiting={t("shell.working")}>
       {(due) => {
         const proposal = due?.[way];
         return proposal ? (
-          <Preview {...{ of, way, people, proposal }} related={due.related} />
+          <Preview {...{ of, way, proposal }} related={due.related} />
         ) : (
           <NamedSaid
             of={of}
@@ -313,12 +313,14 @@ function Proposed({ of, way, people }: Pick<PreviewProps, "of" | "way" | "people
 }
 
 export function OrderingPage({ of, way }: { of: Bank; way: Way }) {
-  const { people, field } = usePeople(of);
+  const { hasList, field } = usePeople(of);
   return (
     <Page title={t(`bank.do.${way}`)} lead={of.title()}>
       <Unbilled contract={of.name} isDebit={way === "collect"} />
-      {field}
-      {people && <Proposed key={people} {...{ of, way, people }} />}
+      <UpToDate works={[{ contract: of.name, event: "bank_order" }]}>
+        {field}
+        {hasList && <Proposed {...{ of, way }} />}
+      </UpToDate>
       <BackLink href={bankHref(of)} />
     </Page>
   );

@@ -73,8 +73,8 @@ function Actions({ of, steps }: { of: Bank; steps: BankSteps | undefined }) {
 }
 
 export function Overview({ of }: { of: Bank }) {
-  const { people, field } = usePeople(of);
-  const load = useLive(() => bankSteps(of), [people, language()]);
+  const { hasList, field } = usePeople(of);
+  const load = useLive(() => bankSteps(of), [hasList, language()]);
   const due = load.value?.due;
   return (
     <Page
@@ -99,7 +99,7 @@ export function Overview({ of }: { of: Bank }) {
       )}
       <ExcessOrders of={of} />
       {field}
-      {people && <WaitingEntries of={of} people={people} />}
+      {hasList && <WaitingEntries of={of} />}
       <FileList of={of} />
     </Page>
   );

@@ -27,8 +27,8 @@ async function mayHaveFailedOrder(of: Bank, party: string): Promise<boolean> {
 }
 
 function Failed({ of, party }: { of: Bank; party: string }) {
-  const { people } = usePeople(of);
-  const load = useLoad(async () => people && accountOf(of, people, []), [people]);
+  const { hasList } = usePeople(of);
+  const load = useLoad(async () => hasList && accountOf(of, []), [hasList]);
   return load.value ? <Unsettled account={load.value} party={party} /> : <Incomplete load={load} />;
 }
 

@@ -1,7 +1,7 @@
 /** Orders that the bank has rejected or returned: in a preview, and as records until they are settled. */
-import { filesOf, runJob } from "../jobs/job";
+import { runJob } from "../jobs/job";
 import { money, shortDay } from "../jobs/parts";
-import { isSeller } from "../my/shapes";
+import { isCommunity } from "../my/shapes";
 import { ActionMenu } from "../shell/action-menu";
 import { href } from "../shell/address";
 import { save, useAction } from "../shell/controls";
@@ -43,15 +43,15 @@ export function Rejections({ account, rows }: { account: Account; rows: Rejectio
  */
 function letterOf(of: Bank, { who, holder, held }: Failure): Record<string, string> | undefined {
   const common = { to: holder, reissue: `${held === true}` };
-  if (isSeller(of.schema)) return { ...common, kind: "statement" };
+  if (isCommunity(of.schema)) return { ...common, kind: "statement" };
   const assesses = !of.isByParty && maySign({ ...of, contract: of.name }, "assess");
   return assesses && held ? { ...common, kind: "tax-notice", selection: `bill:${who}` } : undefined;
 }
 
-async function saveLetter({ of, people }: Account, options: Record<string, string>) {
+async function saveLetter({ of }: Account, options: Record<string, string>) {
   const { files, findings } = await runJob(
     { name: "letters", actions: [], of, as: visit() },
-    { options: { ...options, lang: language() }, files: filesOf("people", [people]) },
+    { options: { ...options, lang: language() } },
   );
   const [letter] = files;
   const why = findings.map(({ text }) => translateText(text));
@@ -161,13 +161,13 @@ function columnsOf(account: Account, isHers: boolean): ListColumn<Failure>[] {
  * that orders.
  */
 export function Unsettled({ account, party }: { account: Account; party?: string }) {
-  const { of, people } = account;
+  const { of } = account;
   const load = useLive(async () => {
     const isShown = ({ holder }: Failure) => party === undefined || holder === party;
     const rejections = (await waitingOf(of)).rejections.filter(isShown);
     const needsHolds = of.mayOrder && rejections.some(({ state }) => state === "due");
-    return needsHolds ? (await listWaiting(of, people)).rejections.filter(isShown) : rejections;
-  }, [of.name, people, party]);
+    return needsHolds ? (await listWaiting(of, true)).rejections.filter(isShown) : rejections;
+  }, [of.name, party]);
   const columns = columnsOf(account, party !== undefined);
   const title = t("bank.failed");
   return (

@@ -267,11 +267,11 @@ function Check({ account, files, onOffer }: CheckProps) {
   );
 }
 
-export function Statements({ of, people }: { of: Bank; people: File }) {
+export function Statements({ of }: { of: Bank }) {
   const [files, setFiles] = useState<File[]>([]);
   const [others, setOthers] = useSharing(of.name);
   const [offered, setOffered] = useState<string[]>([]);
-  const load = useLoad(async () => others && accountOf(of, people, others), [people, others]);
+  const load = useLoad(async () => others && accountOf(of, others), [others]);
   const key = useMemo(() => ({}), [files, load.value]);
   return (
     <>

@@ -1,6 +1,6 @@
 /** Unbooked entries and unsettled rejections, as `bank list-waiting` has them. */
 import { Amount } from "concordat";
-import { filesOf, runJob } from "../jobs/job";
+import { runJob } from "../jobs/job";
 import { versioned } from "../shell/cache";
 import { NotManager, runCount } from "../shell/desk";
 import * as format from "../shell/format";
@@ -52,10 +52,11 @@ const JOB = "bank-waiting";
 /** A colleague's import may keep entries without a record, so the next idle refresh asks again. */
 const FRESH_MS = 30_000;
 
-export async function listWaiting(of: Bank, people?: File): Promise<Waiting> {
+/** Holds need the stored list. */
+export async function listWaiting(of: Bank, withHolds = false): Promise<Waiting> {
   const { report, findings } = await runJob<Waiting, object>(
     { name: JOB, actions: [], of, as: visit() },
-    { options: { "no-holds": `${!people}` }, files: filesOf("people", [people]) },
+    { options: { "no-holds": `${!withHolds}` } },
   );
   if (report) return report;
   const cause = findings.map(({ text }) => text).join(" ");

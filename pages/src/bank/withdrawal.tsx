@@ -38,11 +38,6 @@ async function withdrawalOf({ of, file, who }: Props, reason: string): Promise<W
   return job;
 }
 
-const takesCode = ({ schema }: Bank) =>
-  schema.events
-    .find(({ name }) => name === "bank_withdraw")
-    ?.arguments.some(({ name }) => name === "return_code");
-
 function Review(props: Props) {
   const { of, file, who } = props;
   const [code, setCode] = useState("");
@@ -73,7 +68,7 @@ function Review(props: Props) {
           {!who && hasAny(file.booked) && <p>{t("bank.withdraw.booked")}</p>}
         </Notice>
       )}
-      {!isDone && takesCode(of) && (
+      {!isDone && (
         <Field
           label={t("bank.withdraw.code")}
           hint={t("bank.withdraw.code.hint")}

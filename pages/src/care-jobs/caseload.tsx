@@ -219,7 +219,7 @@ async function saveBlank(): Promise<void> {
 export function Caseload({ standing }: Screen) {
   const title = titleOf({ contract: scheme().care, event: "caseload" });
   return (
-    <JobPage {...{ standing, title }} lead={t("care.caseload.lead")} needs="paper">
+    <JobPage {...{ standing, title }} lead={t("care.caseload.lead")}>
       <Card>
         <Upload
           label={t("care.caseload.file")}

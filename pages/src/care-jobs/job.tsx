@@ -29,19 +29,14 @@ export function JobPage(props: {
   standing: Screen["standing"];
   title: string;
   lead: string;
-  needs?: "paper" | "officer";
+  needs?: "officer";
   children: ComponentChildren;
 }) {
   const { standing, needs } = props;
-  const isOutdated = needs !== undefined && !standing.takesPaper;
   const isClosed = needs === "officer" && !standing.officerOf;
   return (
     <Page title={props.title} lead={props.lead}>
-      {isOutdated || isClosed ? (
-        <Notice tone="info">{t(isOutdated ? "care.upgrade" : "care.officers_only")}</Notice>
-      ) : (
-        props.children
-      )}
+      {isClosed ? <Notice tone="info">{t("care.officers_only")}</Notice> : props.children}
       <div class="buttons">
         <BackLink href={standing.officerOf ? href("care", "decide") : href("care")} />
       </div>

@@ -144,7 +144,7 @@ function Months() {
 export function Owed({ standing }: Screen) {
   const title = titleOf({ contract: scheme().care, event: "owed" });
   return (
-    <JobPage {...{ standing, title }} lead={t("care.owed.lead")} needs="paper">
+    <JobPage {...{ standing, title }} lead={t("care.owed.lead")}>
       <Months />
     </JobPage>
   );

@@ -193,11 +193,10 @@ export function Reword({ path: [id = ""] }: Screen) {
 }
 
 /** Without the referral, the next funder could grant the client no budget. */
-export function Share({ path: [id = ""], standing }: Screen) {
+export function Share({ path: [id = ""] }: Screen) {
   async function ask() {
     const agreement = await one<Agreement>(scheme().documents, "agreement", [id]);
     const funders = await otherApprovers();
-    const refers = standing.schema.events.some(({ name }) => name === "refer");
     const referral = (to_funder: unknown) => ({
       contract: scheme().care,
       event: "refer",
@@ -213,7 +212,7 @@ export function Share({ path: [id = ""], standing }: Screen) {
       hidden: ["id"],
       given: { shared: true },
       options: { funder: await Promise.all(funders.map(option)) },
-      preceding: ({ funder, shared }: Values) => (refers && shared ? [referral(funder)] : []),
+      preceding: ({ funder, shared }: Values) => (shared ? [referral(funder)] : []),
     };
   }
   return (

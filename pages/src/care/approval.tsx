@@ -20,7 +20,7 @@ import {
 import { overlap, sharesOf } from "./months";
 import { About } from "./names";
 import { Asked, budgetName, Doing, Go, type Screen } from "./parts";
-import { type Claim, isAlive, one, type Timesheet, takes } from "./rows";
+import { type Claim, isAlive, one, type Timesheet } from "./rows";
 import { Approved, Signing } from "./signing";
 
 type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
@@ -30,21 +30,14 @@ type Props = Omit<ComponentProps<typeof Signing>, "event" | "parts"> & {
   received?: string | undefined;
 };
 
-interface Abilities {
-  /** The contract takes a claim for each of two budgets in one period. */
-  splits: boolean;
-  /** It rejects a claim if the caregiver has changed her hours since this page read them. */
-  checksRevision: boolean;
-}
-
-function ByBudget({ of, sheet, received, splits, checksRevision, ...signing }: Props & Abilities) {
+export function ClaimSigning({ of, sheet, received, ...signing }: Props) {
   const { from, before, handed_over, revision } = sheet;
-  const seen = checksRevision && revision ? { seen_revision: revision } : {};
+  const seen = revision ? { seen_revision: revision } : {};
   const current = of.budgets.filter((budget) => overlap(budget, sheet));
   const budgets = current.length > 0 ? current : of.budgets;
   const usual = budgets.find(({ id }) => id === of.claims.at(-1)?.budget) ?? budgets[0];
   const [budget, setBudget] = useState(usual?.id ?? "");
-  const shares = splits ? sharesOf(budgets, sheet.lines) : [];
+  const shares = sharesOf(budgets, sheet.lines);
   const filings =
     shares.length > 0
       ? shares.map((it) => ({ id: it.budget.id, name: budgetName(it.budget), lines: it.lines }))
@@ -52,7 +45,7 @@ function ByBudget({ of, sheet, received, splits, checksRevision, ...signing }: P
   const numbers = numbersFor(of.claims, from, filings.length);
   const parts = filings.map(({ id, name, lines }, index) => {
     const ids = { agreement_id: of.terms.id, budget_id: id, ...numbers[index] };
-    const days = daysAsArguments(lines, splits);
+    const days = daysAsArguments(lines);
     const dates = { since: from, before, handed_over, ...(received && { received }) };
     return { name, args: { ...ids, ...dates, ...days, ...seen } };
   });
@@ -70,14 +63,6 @@ function ByBudget({ of, sheet, received, splits, checksRevision, ...signing }: P
       <Signing {...signing} event="submit" parts={parts} />
     </>
   );
-}
-
-export function ClaimSigning(props: Props) {
-  const ask = async (): Promise<Abilities> => ({
-    splits: await takes("submit", "other_care", props.sheet.from),
-    checksRevision: await takes("submit", "seen_revision", props.sheet.from),
-  });
-  return <Asked ask={ask}>{(abilities) => <ByBudget {...props} {...abilities} />}</Asked>;
 }
 
 function Check({ of, from }: { of: Engagement; from: string }) {

@@ -3,7 +3,6 @@ import { Amount, Refused } from "concordat";
 import type { ComponentChildren } from "preact";
 import type { Values } from "../forms/draft";
 import { type Told, written } from "../forms/told";
-import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { labelKeys } from "../shell/presentation";
@@ -11,36 +10,26 @@ import { t, UserError } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { Difference, Grounds } from "./corrected";
-import type { Draft, DraftLine, Report } from "./corrections";
+import type { Draft, DraftLine } from "./corrections";
 import { changeOf, kindsAgreed, kindsFiled, unchangedDays } from "./corrections";
 import { hours, hoursCodec } from "./durations";
 import { type Case, caseOf, Decided } from "./letter";
 import { useNameOf } from "./names";
-import { Asked, Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
-import {
-  type Agreement,
-  asReviewer,
-  type Budget,
-  type Entry,
-  type Line,
-  rows,
-  rowsIfDeclared,
-} from "./rows";
+import { Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
+import { type Agreement, type Budget, type Entry, type Line, rows, rowsIfDeclared } from "./rows";
 
 const BACK = ["decide"];
 
 const titleFor = (event: string) => titleOf({ contract: scheme().care, event });
 
-function fileOf(id: string) {
-  return asReviewer(async (ledger) => {
-    const [found, [draft], days] = await Promise.all([
-      caseOf(id, ledger),
-      rowsIfDeclared<Draft>(scheme().care, "draft", [id], ledger),
-      rowsIfDeclared<DraftLine>(scheme().care, "draft_line", [id], ledger),
-    ]);
-    if (found === undefined) throw new UserError(t("care.unknown"));
-    return { found, draft, days };
-  });
+async function fileOf(id: string) {
+  const [found, [draft], days] = await Promise.all([
+    caseOf(id),
+    rowsIfDeclared<Draft>(scheme().care, "draft", [id]),
+    rowsIfDeclared<DraftLine>(scheme().care, "draft_line", [id]),
+  ]);
+  if (found === undefined) throw new UserError(t("care.unknown"));
+  return { found, draft, days };
 }
 
 function CaseCard({ found }: { found: Case }) {
@@ -111,15 +100,11 @@ function noneIfDenied(error: unknown): never[] {
 export function Correct({ standing, path: [id = ""] }: Screen) {
   async function ask() {
     const { found, draft } = await fileOf(id);
-    const [filed, [budget], [agreement]] = await asReviewer((ledger) =>
-      Promise.all([
-        kindsFiled(found.claim, ledger),
-        rows<Budget>(scheme().care, "budget", [found.claim.budget], ledger),
-        rows<Agreement>(scheme().documents, "agreement", [found.claim.agreement], ledger).catch(
-          noneIfDenied,
-        ),
-      ]),
-    );
+    const [filed, [budget], [agreement]] = await Promise.all([
+      kindsFiled(found.claim),
+      rows<Budget>(scheme().care, "budget", [found.claim.budget]),
+      rows<Agreement>(scheme().documents, "agreement", [found.claim.agreement]).catch(noneIfDenied),
+    ]);
     const agreed = agreement?.functions ?? [];
     const kinds = filed.size > 0 ? filed : kindsAgreed(found.lines, agreed);
     const known = labelKeys(scheme().care, "choice.care.");
@@ -248,39 +233,3 @@ function OnCase({ event, id }: { event: string; id: string }) {
 
 export const Decline = ({ path: [id = ""] }: Screen) => <OnCase event="decline_report" id={id} />;
 export const Drop = ({ path: [id = ""] }: Screen) => <OnCase event="drop_correction" id={id} />;
-
-function openWork() {
-  return asReviewer(async (ledger) => {
-    const [reports, drafts] = await Promise.all([
-      rowsIfDeclared<Report>(scheme().care, "report", [], ledger),
-      rowsIfDeclared<Draft>(scheme().care, "draft", [], ledger),
-    ]);
-    const isNew = ({ id, state }: Report) => state === "open" && !drafts.some((it) => it.id === id);
-    return [
-      ...drafts.map((it) => ({ ...it, screens: { recheck: "confirm_correction" } })),
-      ...reports
-        .filter(isNew)
-        .map((it) => ({ ...it, screens: { correct: "correct_claim", decline: "decline_report" } })),
-    ];
-  });
-}
-
-/** For an officer who reads by a grant, which the case view does not use. */
-export function OpenReports() {
-  return (
-    <Asked ask={openWork}>
-      {(all) =>
-        all.map(({ id, reason, screens }) => (
-          <div class="care-item" key={id}>
-            <Grounds label={`${id}:`} text={reason} />
-            <ActionMenu about={id}>
-              {Object.entries(screens).map(([screen, event]) => (
-                <Go key={screen} to={[screen, id]} text={titleFor(event)} />
-              ))}
-            </ActionMenu>
-          </div>
-        ))
-      }
-    </Asked>
-  );
-}

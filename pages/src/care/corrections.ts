@@ -1,6 +1,7 @@
 /** Reports of mistakes and corrections of claims. Earlier versions of the contract have neither. */
-import { Amount, type Ledger, Refused } from "concordat";
+import { Amount, Refused } from "concordat";
 import { gather } from "../shell/load";
+import { visit } from "../shell/visit";
 import { scheme } from "./contracts";
 import { type Claim, type Entry, type Line, rowsIfDeclared } from "./rows";
 
@@ -50,11 +51,11 @@ export interface History {
 }
 
 /** Of one claim, or of all that the visitor may read. */
-export async function historyOf(id?: string, by?: Ledger): Promise<History> {
+export async function historyOf(id?: string): Promise<History> {
   const keys = id === undefined ? [] : [id];
   const [reports, corrections] = await Promise.all([
-    rowsIfDeclared<Report>(scheme().care, "report", keys, by),
-    rowsIfDeclared<Correction>(scheme().care, "correction", keys, by),
+    rowsIfDeclared<Report>(scheme().care, "report", keys),
+    rowsIfDeclared<Correction>(scheme().care, "correction", keys),
   ]);
   return { reports, corrections };
 }
@@ -118,7 +119,8 @@ export function kindsAgreed(lines: Line[], agreed: string[]): Map<string, string
  * The kind of care by day. Only the record of the filing has it, and the budget's postings of that
  * day lead to the record. Empty if the filing took nothing from this budget, or was pruned.
  */
-export async function kindsFiled(claim: Claim, ledger: Ledger): Promise<Map<string, string>> {
+export async function kindsFiled(claim: Claim): Promise<Map<string, string>> {
+  const { ledger } = visit();
   const day = claim.filed ?? claim.decided;
   const days = { since: day, until: day };
   const postings = await gather(

@@ -1,96 +1,22 @@
-/** For officers: what waits, proposing, and confirming another's proposal. */
+/** For officers: proposing, and confirming another's proposal. */
 
 import type { Amount } from "concordat";
 import { type Shape, shapeOf, type Values } from "../forms/draft";
-import { href } from "../shell/address";
 import * as format from "../shell/format";
-import { Badge, Card, Notice } from "../shell/layout";
-import { LoadedList } from "../shell/list";
-import { gather } from "../shell/load";
+import { Card, Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { Calendar, dayName } from "./calendar";
 import { scheme } from "./contracts";
 import { Grounds } from "./corrected";
-import { OpenReports } from "./correcting";
-import { hours, hoursCodec, period, typedMinutes } from "./durations";
+import { hours, hoursCodec, typedMinutes } from "./durations";
 import { type Case, caseOf, Decided } from "./letter";
 import { useNameOf } from "./names";
-import { Doing, Go, Live, type Screen, StatusBadge } from "./parts";
-import {
-  asReviewer,
-  type Claim,
-  isOpen,
-  type Line,
-  numbersOf,
-  type Standing,
-  waiting,
-} from "./rows";
-
-function openClaims(): Promise<Claim[]> {
-  return asReviewer(async (ledger) => {
-    const where = { status: ["held", "objected"] };
-    const open = await gather(ledger.rows<Claim>(scheme().care, "claim", [], { where }));
-    return open.sort((a, b) => a.decided.localeCompare(b.decided));
-  });
-}
-
-function Next({ standing, claim }: { standing: Standing; claim: Claim }) {
-  const { id, first, first_of } = claim;
-  if (claim.by.includes(visit().party)) return <>{t("care.decide.others")}</>;
-  const isOthers = first !== undefined && ![first, claim.actor].includes(visit().party);
-  const second = isOthers && (standing.worksAlone || first_of !== standing.officerOf);
-  const text = second ? "care.confirm" : first ? "care.propose.other" : "care.propose";
-  return <a href={href("care", second ? "confirm" : "propose", id)}>{t(text)}</a>;
-}
-
-/** For an officer who reads by a grant, which the case view does not use. */
-export function Waiting({ standing }: Screen) {
-  const stands = (claim: Claim) => (
-    <span>
-      <StatusBadge status={claim.status} />{" "}
-      {claim.overdue && <Badge tone="bad">{t("care.overdue")}</Badge>}{" "}
-      {claim.first && <Badge tone="warn">{t("care.decide.second")}</Badge>}
-    </span>
-  );
-  return (
-    <Card title={t("care.decide.waits")}>
-      <Live ask={openClaims}>
-        {(claims) =>
-          claims.length === 0 ? (
-            <p>{t("care.decide.none")}</p>
-          ) : (
-            <LoadedList
-              name="claims"
-              title={t("care.decide.waits")}
-              rows={claims}
-              columns={[
-                { head: t("care.claim"), text: ({ id }) => id },
-                {
-                  head: t("care.period"),
-                  text: ({ from, before }) => period(from, before),
-                  rank: ({ from }) => Date.parse(from),
-                },
-                { head: t("care.stands"), cell: stands },
-                {
-                  head: t("care.budget.held"),
-                  text: (it) => format.amount(waiting(it)),
-                  rank: (it) => Number(waiting(it).count),
-                  figures: true,
-                },
-                { head: t("care.next"), cell: (it) => <Next standing={standing} claim={it} /> },
-              ]}
-            />
-          )
-        }
-      </Live>
-      {standing.corrects && <OpenReports />}
-    </Card>
-  );
-}
+import { Doing, Go, type Screen } from "./parts";
+import { type Claim, isOpen, type Line, numbersOf } from "./rows";
 
 async function reviewed(id: string): Promise<Case> {
-  const found = await asReviewer((ledger) => caseOf(id, ledger));
+  const found = await caseOf(id);
   if (found === undefined) throw new UserError(t("care.unknown"));
   return found;
 }
@@ -150,8 +76,7 @@ export function Propose({ standing, path: [id = ""] }: Screen) {
     async function expand(typed: Values): Promise<Values[]> {
       const allow = held.map(({ day }) => ({ day, minutes: typed[day] as bigint }));
       const isCut = held.some(({ day, minutes }) => (typed[day] as bigint) < minutes);
-      if (isCut && grounds.length > 0 && !typed.grounds)
-        throw new UserError(t("care.propose.reason"));
+      if (isCut && !typed.grounds) throw new UserError(t("care.propose.reason"));
       const reason = typed.grounds ? { grounds: typed.grounds } : {};
       return [{ id, allow: allow.filter(({ minutes }) => minutes > 0n), ...reason }];
     }

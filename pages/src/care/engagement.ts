@@ -24,7 +24,6 @@ export interface Engagement {
   /** By period, then attempt. */
   claims: Claim[];
   budgets: Budget[];
-  takesWholeDays: boolean;
 }
 
 /** All versions of one or all agreements; those of one agreement are in order. */
@@ -88,12 +87,12 @@ export function periodDue(
 }
 
 /** The days as arguments of `hand_over` and `submit`. */
-export function daysAsArguments(entries: Entry[], withOtherCare = true) {
+export function daysAsArguments(entries: Entry[]) {
   const lines = entries.map(({ day, minutes, rate, care }) => ({ day, minutes, rate, care }));
   const parts = entries.flatMap(({ day, others = [] }) =>
     others.map(({ minutes, care }) => ({ day, minutes, care })),
   );
-  return withOtherCare && parts.length > 0 ? { lines, other_care: parts } : { lines };
+  return parts.length > 0 ? { lines, other_care: parts } : { lines };
 }
 
 export function isClaimed(agreement: string, span: Span, claims: Claim[]): boolean {
@@ -107,7 +106,7 @@ export const byPeriod = (a: Claim, b: Claim) =>
   a.from.localeCompare(b.from) || a.id.localeCompare(b.id, "en", { numeric: true });
 
 export async function engagementOf(id: string, standing: Standing): Promise<Engagement> {
-  const { today, takesWholeDays } = standing;
+  const { today } = standing;
   const [versions, sheets, all] = await Promise.all([
     versionsOf(id),
     timesheetsOf(id),
@@ -122,7 +121,6 @@ export async function engagementOf(id: string, standing: Standing): Promise<Enga
     terms,
     sheets,
     claims,
-    takesWholeDays,
     open: periodsOf(versions, today).filter(isOpen),
     budgets,
   };

@@ -12,7 +12,7 @@ import { overlap, periodsOf } from "./months";
 import { About } from "./names";
 import { Amounts, Asked, budgetName, careName, Doing, type Screen } from "./parts";
 import type { Agreement, Budget, Claim, Line } from "./rows";
-import { isAlive, one, rows, sum, takes } from "./rows";
+import { isAlive, one, rows, sum } from "./rows";
 
 const TYPED_CARE: Codec = { read: String, write: String, show: (kind) => careName(`${kind}`) };
 
@@ -34,10 +34,7 @@ export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?:
       const spanOf = (budget: unknown) => budgets.find((it) => it.id === budget) ?? span;
       const covering = its.filter((it) => isAlive(it) && overlap(it, span));
       // The claim of a budget that has ended, or not begun, shares the period with this one.
-      const splits = covering.length > 0 && (await takes("submit", "other_care", span.from));
-      const first = covering.find(
-        (it) => !splits || overlap(spanOf(it.budget), spanOf(args.budget_id)),
-      );
+      const first = covering.find((it) => overlap(spanOf(it.budget), spanOf(args.budget_id)));
       return { no, attempt, ...args, ...(first && { adds_to: first.id }) };
     }
     return {

@@ -38,11 +38,10 @@ export async function otherApprovers(): Promise<string[]> {
   return [...all].filter((who) => who !== visit().party);
 }
 
-/** Who would approve a new agreement of this holder. Empty if her registration cannot name one. */
+/** Who would approve a new agreement of this holder. */
 export async function approversFor(holder: string, standing: Standing): Promise<string[]> {
   const documents = await documentsSchema();
-  const register = documents?.events.find(({ name }) => name === "register");
-  if (!documents || !register?.arguments.some(({ name }) => name === "funder")) return [];
+  if (documents === undefined) return [];
   const [awards, issuers, roles, { office = "" }] = await Promise.all([
     rows<Award>(scheme().care, "awarded", [holder]),
     rows<{ who: string; from: string; until: string }>(scheme().documents, "issuer", [APPROVALS]),

@@ -1,4 +1,5 @@
 /** What waits for holders, representatives and caregivers, and what was decided for them. */
+
 import type { Amount } from "concordat";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
@@ -7,6 +8,7 @@ import { gather } from "../shell/load";
 import { partyName } from "../shell/names";
 import { actingFor } from "../shell/roles";
 import type { LastDay, Service, Task } from "../shell/task";
+import { upgradeFor } from "../shell/up-to-date";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
@@ -25,6 +27,7 @@ import type { Span } from "./months";
 import {
   type Agreement,
   type Claim,
+  declares,
   lastDay,
   type Paper,
   rows,
@@ -95,7 +98,7 @@ async function toApprove(of: Ranked): Promise<Task[]> {
 /** A caregiver's next month, and those that were sent back. */
 export async function toSend(of: Ranked): Promise<Task[]> {
   const { scheme, standing } = of;
-  if (!standing.takesHours || scheme.documents === "") return [];
+  if (scheme.documents === "" || (await upgradeFor({ contract: scheme.care }))) return [];
   const where = { caregiver: visit().party };
   const agreements = await gather(
     visit().ledger.rows<Agreement>(scheme.documents, "agreement", [], { where }),
@@ -104,7 +107,7 @@ export async function toSend(of: Ranked): Promise<Task[]> {
   const [claims, sheetRows, papers] = await Promise.all([
     rowsOfAgreements<Claim>(of, "claim", ids),
     rowsOfAgreements<SheetRow>(of, "timesheet", ids),
-    ids.length > 0 && standing.takesPaper ? rows<Paper>(scheme.documents, "document") : [],
+    ids.length > 0 ? rows<Paper>(scheme.documents, "document") : [],
   ]);
   const sheets = sheetRows.map(asTimesheet);
   async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours") {
@@ -182,7 +185,7 @@ async function decisions(of: Ranked): Promise<Task[]> {
 /** Claims that an officer has entered for her. */
 async function entries(of: Ranked): Promise<Task[]> {
   const { scheme, standing } = of;
-  if (!standing.takesPaper) return [];
+  if (!(await declares(scheme.care, "paper"))) return [];
   // Most holders have none, and then need no look at their filings.
   const hers = await rowsWhere(scheme.care, "paper", { holder: await actingFor(standing.today) });
   type Filing = { id: string; day: string; caregiver: string };

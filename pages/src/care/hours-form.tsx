@@ -71,19 +71,17 @@ export function aboveAgreed({ terms: { minutes: most } }: Period, entries: Entry
   return isAbove ? t("care.hours.above", { hours: spelled(most) }) : "";
 }
 
-export function read(
-  typed: Typed,
-  span: Period,
-  most: bigint,
-): { entries: Entry[]; problem?: string } {
+const DAY_MINUTES = 1440n;
+
+export function read(typed: Typed, span: Period): { entries: Entry[]; problem?: string } {
   const entries: Entry[] = [];
   for (const day of daysOf(span).filter((one) => one in typed.days)) {
     const work = { ...typed, ...typed.days[day] };
     let field = typed.days[day]?.hours === undefined ? t("care.hours.usual") : dayName(day);
     try {
       const minutes = typedMinutes(work.hours);
-      if (minutes === 0n || minutes > most) {
-        throw new UserError(t("care.hours.range", { hours: spelled(most) }));
+      if (minutes === 0n || minutes > DAY_MINUTES) {
+        throw new UserError(t("care.hours.range", { hours: spelled(DAY_MINUTES) }));
       }
       field = dayName(day);
       const others = readOthers(work, span, minutes);
@@ -100,11 +98,9 @@ function WorkFields(props: {
   span: Period;
   day?: string;
   work: Work;
-  /** The day can have several kinds of care. */
-  isMixed?: boolean;
   onWork(change: Partial<Work>): void;
 }) {
-  const { span, day, work, isMixed, onWork } = props;
+  const { span, day, work, onWork } = props;
   const kind = labelOf({ contract: scheme().care, event: "submit" }, "care");
   return (
     <>
@@ -124,7 +120,6 @@ function WorkFields(props: {
         />
       )}
       {day &&
-        isMixed &&
         otherKinds(span, work).map((care) => (
           <Field
             key={care}
@@ -164,7 +159,7 @@ export function HoursForm(props: {
 }) {
   const { of, span, typed, draft } = props;
   const { days } = typed;
-  const { entries, problem } = read(typed, span, of.takesWholeDays ? 1440n : 960n);
+  const { entries, problem } = read(typed, span);
   const workOn = (day: string) => days[day] && { ...typed, ...days[day] };
   const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
   function tick(day: string): void {
@@ -193,8 +188,7 @@ export function HoursForm(props: {
           const work = workOn(day);
           const onWork = (change: Partial<Work>) =>
             draft.edit({ days: { ...days, [day]: { ...days[day], ...change } } });
-          const isMixed = of.takesWholeDays;
-          return work && <WorkFields key={day} {...{ span, day, work, isMixed, onWork }} />;
+          return work && <WorkFields key={day} {...{ span, day, work, onWork }} />;
         })}
       </details>
       {props.children}

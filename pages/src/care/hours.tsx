@@ -156,7 +156,7 @@ export function Hours({ standing, path: [id = "", from] }: Screen) {
               of={of}
               from={from}
               today={standing.today}
-              isCaregiver={standing.takesHours && of.terms.caregiver === visit().party}
+              isCaregiver={of.terms.caregiver === visit().party}
               isPaper={false}
             />
             {of.budgets.length > 0 && (
@@ -176,7 +176,6 @@ export function Hours({ standing, path: [id = "", from] }: Screen) {
 
 export function PaperClaim({ standing, path: [id = "", from] }: Screen) {
   async function ask() {
-    if (!standing.takesPaper) throw new UserError(t("care.upgrade"));
     if (!standing.officerOf) throw new UserError(t("care.officers_only"));
     return engagementOf(id, standing);
   }

@@ -1,4 +1,5 @@
 /** Personal care budgets: for holders, representatives and caregivers, and for who decide and pay. */
+import { UpToDate } from "../shell/up-to-date";
 import "./care.css";
 import type { ComponentType } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
@@ -12,7 +13,7 @@ import { Agree, Register, Reword, Share } from "./agreements";
 import { Approval, SendBack } from "./approval";
 import { rememberScheme, scheme } from "./contracts";
 import { ConfirmCorrection, Correct, Decline, Drop } from "./correcting";
-import { Confirm, Excuse, Propose, Waiting } from "./deciding";
+import { Confirm, Excuse, Propose } from "./deciding";
 import {
   Again,
   AnyPeriod,
@@ -34,13 +35,7 @@ import { Contest } from "./recoveries";
 import { Recover } from "./recovering";
 import { rankedSchemes } from "./standing";
 
-/** A client's file is her page. */
-function Client({ path: [party = ""] }: Screen) {
-  useEffect(() => location.replace(href("person", party)), []);
-  return null;
-}
-
-const TABS = { decide: Waiting, own: Overview, mandates: Mandates };
+const TABS = { own: Overview, mandates: Mandates };
 
 export type ScreensByName = Map<string | undefined, ComponentType<Screen>>;
 
@@ -69,7 +64,6 @@ const SCREENS: ScreensByName = new Map<string, ComponentType<Screen>>([
   ["refund", Refund],
   ["agree", Agree],
   ["reword", Reword],
-  ["client", Client],
   ["paper", PaperClaim],
   ["paper_for", PaperClaimFor],
   ["disown", Disowning],
@@ -77,6 +71,14 @@ const SCREENS: ScreensByName = new Map<string, ComponentType<Screen>>([
   ["enter_report", MistakeByLetter],
   ["share", Share],
 ]);
+
+/** They only read, or revoke a mandate, so they need no upgrade. */
+const OPEN_SCREENS: (string | undefined)[] = ["claim", "end"];
+
+function worksOfScheme() {
+  const { care, office, mandates, documents, recovery } = scheme();
+  return [care, office, mandates, documents, recovery].map((contract) => ({ contract }));
+}
 
 /** Staff work in the case view. */
 function WorkList() {
@@ -86,9 +88,15 @@ function WorkList() {
 
 function Screens({ standing, path: [name, ...path], more }: Screen & { more: ScreensByName }) {
   const Shown = SCREENS.get(name) ?? more.get(name);
-  if (Shown) return <Shown standing={standing} path={path} />;
-  if (standing.isInstitution || (name === "decide" && !standing.needsGrant)) return <WorkList />;
-  const names = (["decide", "own", "mandates"] as const).slice(standing.needsGrant ? 0 : 1);
+  if (Shown) {
+    return (
+      <UpToDate works={OPEN_SCREENS.includes(name) ? [] : worksOfScheme()}>
+        <Shown standing={standing} path={path} />
+      </UpToDate>
+    );
+  }
+  if (standing.isInstitution || name === "decide") return <WorkList />;
+  const names = ["own", "mandates"] as const;
   const current = names.find((one) => one === (name ?? names[0]));
   if (current === undefined) return <Nowhere />;
   const Tab: ComponentType<Screen> = TABS[current];

@@ -1,5 +1,4 @@
 /** A decision as a letter: what was decided, why, what you can do, and until when. */
-import type { Ledger } from "concordat";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
@@ -56,18 +55,18 @@ export interface Case {
   history: History;
 }
 
-export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined> {
+export async function caseOf(id: string): Promise<Case | undefined> {
   const [[claim], reasons, lines, [filing], [objection], [note], [paper], letters, history] =
     await Promise.all([
-      rows<Claim>(scheme().care, "claim", [id], by),
-      rows<Reason>(scheme().care, "reason", [id], by),
-      rows<Line>(scheme().care, "line", [id], by),
-      rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id], by),
-      rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id], by),
-      rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id], by),
-      rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id], by),
-      rowsIfDeclared<Case["letters"][number]>(scheme().care, "letter", [id], by),
-      historyOf(id, by),
+      rows<Claim>(scheme().care, "claim", [id]),
+      rows<Reason>(scheme().care, "reason", [id]),
+      rows<Line>(scheme().care, "line", [id]),
+      rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id]),
+      rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id]),
+      rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id]),
+      rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id]),
+      rowsIfDeclared<Case["letters"][number]>(scheme().care, "letter", [id]),
+      historyOf(id),
     ]);
   if (claim === undefined) return undefined;
   return {
@@ -243,7 +242,7 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
   const mayDisown = !!claim.paper && (status === "approved" || status === "approved_cut");
   const mayStop = !!claim.paper && isWithdrawable(claim);
   const mayAgain = status === "rejected" || status === "withdrawn";
-  const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
+  const mayReport = isDecided(claim) && history.reports[0]?.state !== "open";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
   const isInTime = mayBeInTime(until, scheme().care, standing);
   const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
@@ -285,9 +284,9 @@ async function budgetFacts(id: string): Promise<() => [string, string][]> {
       : [];
 }
 
-function officerSteps(standing: Standing, claim: Case["claim"], mayAct: boolean) {
+function officerSteps(claim: Case["claim"], mayAct: boolean) {
   const steps = [];
-  if (standing.corrects && isDecided(claim)) {
+  if (isDecided(claim)) {
     const text = titleOf({ contract: scheme().care, event: "correct_claim" });
     steps.push(<Go to={["correct", claim.id]} text={text} />);
   }
@@ -316,7 +315,7 @@ async function letterOf(standing: Standing, id: string) {
   const mayAct = mayActFor(claim.holder ?? claim.actor, held);
   const isCaregiver = claim.caregiver === visit().party;
   const isStaff = (standing.officerOf || standing.isInstitution) && !mayAct && !isCaregiver;
-  const steps = () => (standing.officerOf ? officerSteps(standing, claim, mayAct) : []);
+  const steps = () => (standing.officerOf ? officerSteps(claim, mayAct) : []);
   return () => (
     <>
       <Decided {...found} cure={mayAct && !later} />
@@ -325,9 +324,7 @@ async function letterOf(standing: Standing, id: string) {
       {budget().length > 0 && <Facts items={budget()} />}
       {(!isStaff || steps().length > 0) && <h2>{t("care.letter.can")}</h2>}
       {mayAct && <Remedies {...found} {...{ standing, later }} handedOver={sheet?.handed_over} />}
-      {!mayAct && isCaregiver && standing.corrects && isDecided(claim) && (
-        <p>{t("care.can.tell")}</p>
-      )}
+      {!mayAct && isCaregiver && isDecided(claim) && <p>{t("care.can.tell")}</p>}
       {steps().length > 0 && <div class="buttons">{steps()}</div>}
       {/* Staff may print the letter for the client. */}
       <div class={isStaff ? "on-paper" : undefined}>

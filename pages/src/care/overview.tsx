@@ -133,7 +133,7 @@ function Shown({ dossier, standing }: { dossier: Dossier; standing: Standing }) 
             : t("care.for.lapsed", { holder: nameOf(holder) })}
         </Notice>
       ))}
-      <Income standing={standing} />
+      <Income />
     </>
   );
 }

@@ -8,15 +8,7 @@ import { period } from "./durations";
 import { About, loadName } from "./names";
 import { Asked, Doing, type Screen } from "./parts";
 import type { Recovery } from "./recoveries";
-import {
-  asReviewer,
-  type Claim,
-  declares,
-  type PaperEntry,
-  rows,
-  rowsIfDeclared,
-  sum,
-} from "./rows";
+import { type Claim, type PaperEntry, rows, rowsIfDeclared, sum } from "./rows";
 import { newId } from "./sealing";
 
 interface Overpayment {
@@ -26,23 +18,19 @@ interface Overpayment {
   amount: Amount;
   /** Those that are proposed or decided for this claim. */
   recoveries: Recovery[];
-  /** The recovery contract reads the care contract, and so can follow a later correction. */
-  isTied: boolean;
 }
 
 /** The officer who has entered a paper claim is not its filer. */
-const debtorsOf = ({ caregiver, holder, claim }: Omit<Overpayment, "recoveries" | "isTied">) => [
+const debtorsOf = ({ caregiver, holder, claim }: Omit<Overpayment, "recoveries">) => [
   ...new Set([caregiver, holder, ...(claim.paper ? [] : [claim.actor])]),
 ];
 
 async function overpaymentOf(id: string): Promise<Overpayment> {
-  const [[row], [filed], [paper]] = await asReviewer((ledger) =>
-    Promise.all([
-      rows<Overpayment>(scheme().care, "overpaid", [id], ledger),
-      rows<Claim>(scheme().care, "claim", [id], ledger),
-      rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id], ledger),
-    ]),
-  );
+  const [[row], [filed], [paper]] = await Promise.all([
+    rows<Overpayment>(scheme().care, "overpaid", [id]),
+    rows<Claim>(scheme().care, "claim", [id]),
+    rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id]),
+  ]);
   if (!row || !filed || scheme().recovery === "") throw new UserError(t("care.unknown"));
   const claim = { ...filed, paper };
   const asked = await Promise.all(
@@ -55,7 +43,7 @@ async function overpaymentOf(id: string): Promise<Overpayment> {
     refs.map(({ ref }) => rows<Recovery>(scheme().recovery, "recovery", [ref])),
   );
   const recoveries = all.flat().filter(({ status }) => status !== "dropped");
-  return { ...row, claim, recoveries, isTied: await declares(scheme().recovery, "overpaid") };
+  return { ...row, claim, recoveries };
 }
 
 export function NextStep({ of }: { of: Overpayment }) {
@@ -73,7 +61,7 @@ export function NextStep({ of }: { of: Overpayment }) {
     </Card>
   );
   const decided = of.recoveries.find(({ status }) => status === "decided");
-  const lowered = left.count < 0n && of.isTied ? decided : undefined;
+  const lowered = left.count < 0n ? decided : undefined;
   async function ask() {
     if (lowered) return { above, fixed: { ref: lowered.ref }, hidden: ["ref"] };
     if (left.count === 0n) throw new UserError(t("care.recover.done"));

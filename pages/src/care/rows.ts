@@ -1,9 +1,8 @@
 /** The contracts of care, their rows, and who the visitor is to them. */
-import { Amount, type Key, Ledger, OthersData, Refused, type RowsOptions } from "concordat";
+import { Amount, type Key, OthersData, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
 import { gather } from "../shell/load";
-import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { addDays, dateOf } from "../values/days";
@@ -169,8 +168,8 @@ export interface Attestation {
 }
 
 /** Those that the visitor may see. */
-export function rows<T>(contract: string, table: string, keys: Key[] = [], by = visit().ledger) {
-  return gather(by.rows<T>(contract, table, keys));
+export function rows<T>(contract: string, table: string, keys: Key[] = []) {
+  return gather(visit().ledger.rows<T>(contract, table, keys));
 }
 
 /** The node filters them, so that an officer's read does not enter every client's access log. */
@@ -184,20 +183,9 @@ export async function declares(contract: string, table: string): Promise<boolean
   return !!schema?.tables.some(({ name }) => name === table);
 }
 
-/** Filing and review follow the version of a claim's first day, which may lack an argument. */
-export async function takes(event: string, argument: string, legalDate: string): Promise<boolean> {
-  const { events } = await visit().ledger.schema(scheme().care, { legalDate });
-  return events.some((it) => it.name === event && it.arguments.some((a) => a.name === argument));
-}
-
-/** For tables that earlier versions of the contracts lack. */
-export async function rowsIfDeclared<T>(
-  contract: string,
-  table: string,
-  keys: Key[] = [],
-  by?: Ledger,
-) {
-  return (await declares(contract, table)) ? rows<T>(contract, table, keys, by) : [];
+/** Claims can be read before an upgrade, so a table that the version lacks counts as empty. */
+export async function rowsIfDeclared<T>(contract: string, table: string, keys: Key[] = []) {
+  return (await declares(contract, table)) ? rows<T>(contract, table, keys) : [];
 }
 
 /** Whether the visitor may read only part of a table. `key` is any first key that has no row. */
@@ -208,18 +196,6 @@ export async function isFiltered(
 ): Promise<boolean> {
   const asked = { contract, place, keys: [key] };
   return (await visit().ledger.call(Query.method.rows, asked)).sifted;
-}
-
-/**
- * Whether no read policy opens the claims to an officer. Once a funder works alone, the policy
- * opens only a part of them to each.
- */
-export async function readsByGrant(care: string): Promise<boolean> {
-  if (!(await isFiltered("claim", "-", care))) return false;
-  const schema = (await visit().schemas()).find((it) => it.contract?.name === care);
-  const register = schema?.tables.find(({ name }) => name === "funder_count")?.owner;
-  const [count] = register ? await rows<{ funders: bigint }>(register, "funder_count") : [];
-  return !count?.funders;
 }
 
 export async function withOpening<B extends Budget>(budget: B): Promise<B> {
@@ -236,8 +212,8 @@ export async function budgetsOf(holder: string): Promise<Budget[]> {
 export const claimsOf = (agreement: string) =>
   rowsWhere<Claim>(scheme().care, "claim", { agreement });
 
-export async function one<T>(contract: string, table: string, keys: Key[], by?: Ledger) {
-  const [row] = await rows<T>(contract, table, keys, by);
+export async function one<T>(contract: string, table: string, keys: Key[]) {
+  const [row] = await rows<T>(contract, table, keys);
   if (row === undefined) throw new UserError(t("care.unknown"));
   return row;
 }
@@ -326,21 +302,10 @@ export interface Standing {
   schema: SchemaReply;
   /** The institution whose officer she is. */
   officerOf?: string;
-  /** She is an officer, but no read policy opens the claims to her. */
-  needsGrant: boolean;
   /** Her colleagues confirm what she proposes, and not the officers of the other institution. */
   worksAlone: boolean;
   /** She is the payer or a funder. */
   isInstitution: boolean;
-  payer: string;
-  /** The contract's version has timesheets. */
-  takesHours: boolean;
-  /** It has reports of mistakes, and corrections. */
-  corrects: boolean;
-  /** It accepts days of up to 24 hours, with several kinds of care. */
-  takesWholeDays: boolean;
-  /** It has paper claims and recalculation. */
-  takesPaper: boolean;
 }
 
 /**
@@ -352,21 +317,4 @@ export function lastDay({ schema }: Standing, term: string, from: string, law: s
   const value = values.findLast(({ fromOpt }) => !fromOpt.case || dateOf(fromOpt.value) <= law);
   const day = addDays(from, 7 * Number(value?.json ?? 0));
   return addDays(day, [1, 0, 0, 0, 0, 0, 2][new Date(day).getUTCDay()] ?? 0);
-}
-
-/** An officer reads claims by the read policy, or else by a grant, in a session of its own. */
-export async function asReviewer<T>(read: (ledger: Ledger) => Promise<T>): Promise<T> {
-  const { party, signer, ledger: own } = visit();
-  if (!(await readsByGrant(scheme().care))) return read(own);
-  const ledger = await Ledger.open({ ...site().profile, auditor: party }, { signer });
-  try {
-    return await read(ledger);
-  } catch (cause) {
-    if (!(cause instanceof Refused) || !["DENIED", "OTHERS_DATA"].includes(cause.reason)) {
-      throw cause;
-    }
-    throw new UserError(t("care.no_grant"), { cause });
-  } finally {
-    ledger.close();
-  }
 }

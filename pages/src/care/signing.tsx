@@ -21,7 +21,7 @@ import { scheme } from "./contracts";
 import { ReportLink } from "./corrected";
 import { overlap } from "./months";
 import { Asked, Go, PAID_BEFORE, TONES, tell } from "./parts";
-import { type Claim, claimsOf, declares, isAlive, isDecided, type Status } from "./rows";
+import { type Claim, claimsOf, isAlive, isDecided, type Status } from "./rows";
 
 /** One event of the request. A month that two budgets pay has two, named after them. */
 interface Part {
@@ -59,15 +59,11 @@ export function Approved({ claims }: { claims: Claim[] }) {
       {claims.map((claim) => (
         <div class="buttons" key={claim.id}>
           <Go to={["claim", claim.id]} text={t("care.read")} />
-          {isDecided(claim) && <MayReport id={claim.id} />}
+          {isDecided(claim) && <ReportLink id={claim.id} />}
         </div>
       ))}
     </>
   );
-}
-
-function MayReport({ id }: { id: string }) {
-  return useLoad(() => declares(scheme().care, "report"), []).value ? <ReportLink id={id} /> : null;
 }
 
 const isRepeat = ({ action, end, text }: Told) =>
@@ -104,7 +100,7 @@ function Filed({ told }: { told: Told }) {
     <>
       {tell(told) ?? (told.text && <p>{reasonOf(scheme().care, told.text)}</p>)}
       {status && isDecided({ status }) && !told.args.received && (
-        <MayReport id={`${claim?.keys[0]}`} />
+        <ReportLink id={`${claim?.keys[0]}`} />
       )}
     </>
   );

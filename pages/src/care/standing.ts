@@ -7,10 +7,10 @@ import { deadlinesAsOf } from "../shell/pauses";
 import { type Visit, visit } from "../shell/visit";
 import { SCHEMES, type Scheme, schemesOf } from "./contracts";
 import { funderRow, worksAlone } from "./funders";
-import { readsByGrant, rows, type Standing } from "./rows";
+import { rows, type Standing } from "./rows";
 
 export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
-  const { party, ledger } = visitor;
+  const { party } = visitor;
   const schemas = await visitor.schemas();
   const of = (name: string) => schemas.find(({ contract }) => contract?.name === name);
   const signs = (contract: string, event: string) =>
@@ -22,7 +22,7 @@ export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standi
   const [today, openDeadlines, [officer], funder] = await Promise.all([
     ledgerToday(),
     Promise.all([scheme.care, scheme.recovery].map(openFrom)),
-    rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
+    rows<{ of: string; until: string }>(scheme.office, "officer", [party]),
     funderRow(scheme, party),
   ]);
   const officerOf = officer && officer.until >= today ? officer.of : undefined;
@@ -31,20 +31,13 @@ export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standi
     openFrom: Object.fromEntries(openDeadlines),
     schema,
     officerOf,
-    needsGrant: officerOf !== undefined && (await readsByGrant(scheme.care)),
     worksAlone: officerOf !== undefined && (await worksAlone(scheme, schema, officerOf)),
     isInstitution: signs(scheme.care, "pay_in") || signs(scheme.office, "set_cap") || !!funder,
-    payer: schema.events.find(({ name }) => name === "pay_in")?.signers?.parties[0] ?? "",
-    takesHours: schema.events.some(({ name }) => name === "hand_over"),
-    corrects: schema.events.some(({ name }) => name === "correct_claim"),
-    takesWholeDays: schema.terms.some(({ name }) => name === "daily_minutes"),
-    takesPaper: schema.tables.some(({ name }) => name === "paper"),
   };
 }
 
-/** 3: a budget, or reviews by a grant. 2: a mandate or an agreement. 1: a role in the case view. */
+/** 3: a budget. 2: a mandate or an agreement. 1: a role in the case view. */
 async function involvement(visitor: Visit, scheme: Scheme, standing: Standing): Promise<number> {
-  if (standing.needsGrant) return 3;
   if (standing.isInstitution) return 1;
   const hasRows = async (contract: string, table: string, where: Record<string, string>) =>
     (await gather(visitor.ledger.rows(contract, table, [], { where, pageSize: 1 }), 1)).length > 0;

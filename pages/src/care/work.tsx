@@ -42,13 +42,11 @@ function Client({ terms, dossier, standing }: Props & { terms: Agreement }) {
       {entered && mayBePaid && (
         <p class="hint">{t("care.todo.before", { day: format.day(entered) })}</p>
       )}
-      {standing.takesHours && (
-        <Go
-          to={["hours", id, ...(due ? [due.from] : [])]}
-          text={t("care.hours.for", { holder })}
-          primary={!!due}
-        />
-      )}
+      <Go
+        to={["hours", id, ...(due ? [due.from] : [])]}
+        text={t("care.hours.for", { holder })}
+        primary={!!due}
+      />
     </div>
   );
 }
@@ -62,7 +60,7 @@ export function Work(props: Props) {
         {agreements.filter(isOwn).map((terms) => (
           <Client key={terms.id} {...props} terms={terms} />
         ))}
-        {props.standing.takesHours && site().desk.includes("import-hours") && (
+        {site().desk.includes("import-hours") && (
           <Go to={["upload"]} text={titleOf({ contract: scheme().care, event: "upload_hours" })} />
         )}
       </Card>
@@ -118,14 +116,14 @@ export async function loadIncome() {
   };
 }
 
-async function saveAdvice(batch: string, payer: string): Promise<void> {
-  const options = { contract: scheme().care, selection: batch, lang: language(), "list-of": payer };
+async function saveAdvice(batch: string): Promise<void> {
+  const options = { contract: scheme().care, selection: batch, lang: language() };
   const { files, messages } = await desk("remittance", { options });
   if (files[0] === undefined) throw new UserError(t("care.advice.failed"), { cause: messages });
   save(`${batch}.pdf`, files[0].content);
 }
 
-export function Income({ standing }: { standing: Standing }) {
+export function Income() {
   return (
     <Live ask={loadIncome}>
       {({ owed, ordered, paid }) =>
@@ -148,9 +146,7 @@ export function Income({ standing }: { standing: Standing }) {
                   })}
                   {deductionNote(deduction)}
                 </p>
-                {batch && (
-                  <Action label={t("care.advice")} run={() => saveAdvice(batch, standing.payer)} />
-                )}
+                {batch && <Action label={t("care.advice")} run={() => saveAdvice(batch)} />}
               </div>
             ))}
           </Card>

@@ -6,7 +6,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { allCases, type Case } from "../view/cases";
 import { errorsOf } from "../view/check";
-import { bankAddressOf, Moved } from "./moved";
 import { ActionPage, ContractPage, RowPage } from "./screens";
 
 export function Errors({ of }: { of: Case }) {
@@ -33,8 +32,6 @@ function screenOf(all: Case[], [contract = "", ...path]: string[]) {
   const of = all.find((one) => one.contract === contract);
   if (of === undefined) return <Nowhere />;
   if (of.isBroken || path.join() === "check") return <Errors key={contract} of={of} />;
-  const moved = bankAddressOf(of, path);
-  if (moved) return <Moved to={moved} />;
   const Screen = path.length < 2 ? ContractPage : path.length % 2 === 0 ? RowPage : ActionPage;
   return <Screen key={href(contract, ...path)} of={of} path={path} />;
 }

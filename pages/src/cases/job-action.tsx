@@ -16,12 +16,15 @@ import { inputsOf } from "./inputs";
 import { CaseJob, importedArguments } from "./job-result";
 import { bankAddressOfJob, Moved } from "./moved";
 
+/** Stored presentation files may set these, which no job takes. */
+const IGNORED_OPTIONS = ["list-of"];
+
 const isFile = ({ type }: Input) => type === "file" || type === "files";
 
 /** The values of a list import are arguments of each event; a list repeats an option. */
 function optionsOf({ action }: ActionProps, values: Values): Record<string, string> {
   const texts = Object.entries(values)
-    .filter(([, value]) => value !== undefined)
+    .filter(([name, value]) => value !== undefined && !IGNORED_OPTIONS.includes(name))
     .map(([name, value]) => [name, [value].flat().map(textOf).join("\n")]);
   if (action.job !== LIST_IMPORT) return Object.fromEntries(texts);
   return { event: action.signs?.[0] ?? "", arg: texts.map((pair) => pair.join("=")).join("\n") };

@@ -2,14 +2,7 @@
 import { Amount } from "concordat";
 import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
-import {
-  balanceText,
-  MemberLink,
-  NeedsUpgrade,
-  nameOfMember,
-  shortDay,
-  withName,
-} from "../jobs/parts";
+import { balanceText, MemberLink, nameOfMember, shortDay, withName } from "../jobs/parts";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure, Totals } from "../shell/layout";
@@ -181,12 +174,7 @@ export function Recorded({ of, rows }: { of: Community; rows: Adjustment[] }) {
   );
 }
 
-function Adjusting({ of }: { of: Community }) {
+export function Adjustments({ of }: { of: Community }) {
   const load = useLive(() => rowsOf<Adjustment>(of, "adjustment"), [of.name]);
   return <Loaded load={load}>{(rows) => <Recorded of={of} rows={rows} />}</Loaded>;
-}
-
-export function Adjustments({ of }: { of: Community }) {
-  if (of.hasAdjustments) return <Adjusting of={of} />;
-  return <NeedsUpgrade what={t("community.upgrade.adjustments")} />;
 }

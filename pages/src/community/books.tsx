@@ -1,8 +1,8 @@
 /** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
-import { filesOf, type Job, runJob } from "../jobs/job";
-import { kwh, Person, Said, shortDay, useList, withName } from "../jobs/parts";
+import { type Job, runJob } from "../jobs/job";
+import { kwh, Person, Said, shortDay, useStoredFile, withName } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
@@ -248,7 +248,7 @@ export async function booksOf(
 
 export function Books({ of }: { of: Community }) {
   const [range, setRange] = useState<Range>({ period: todayIn(of).slice(0, 4) });
-  const [people] = useList(`${of.name} people`);
+  const stored = useStoredFile(of.name);
   const [numbers, setNumbers] = useAccountNumbers(of.name);
   const account = Object.entries(numbers)
     .map(([name, number]) => `${name}=${number}`)
@@ -256,9 +256,9 @@ export function Books({ of }: { of: Community }) {
   const run = (days: Range) =>
     runJob<Report, object>(
       { name: "community-books", actions: [], of, as: visit() },
-      { options: { ...days, account, lang: language() }, files: filesOf("people", [people]) },
+      { options: { ...days, account, lang: language() } },
     );
-  const load = useLoad(() => booksOf(of, range, run), [range, people, account, language()]);
+  const load = useLoad(() => booksOf(of, range, run), [range, stored, account, language()]);
   const report = load.value?.exit === 0 ? load.value.report : undefined;
   const { findings = [], files = [] } = load.value ?? {};
   return (
@@ -294,11 +294,11 @@ export function Books({ of }: { of: Community }) {
               <p class="hint">{t("community.books.help")}</p>
               <Downloads files={files} />
               <AccountNumbers names={report.account_names} numbers={numbers} onSave={setNumbers} />
-              {of.closesBooks && <Closing of={of} report={report} onDone={load.again} />}
+              <Closing of={of} report={report} onDone={load.again} />
             </Card>
           )}
           <Letters of={of} period={"period" in range ? range.period : undefined} />
-          {of.hasAdjustments && <DocumentNumbers of={of} />}
+          <DocumentNumbers of={of} />
         </div>
       </Columns>
     </>

@@ -3,7 +3,7 @@
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
 import { filesOf, type Job, runJob } from "../jobs/job";
-import { Fold, ListField, useList } from "../jobs/parts";
+import { Fold, PointsField, usePoints, useStoredList } from "../jobs/parts";
 import { Ask, questionOf } from "../jobs/questions";
 import { hasFailed, JobScreen } from "../jobs/screen";
 import { Choice, Field, Files, Form, save } from "../shell/controls";
@@ -46,9 +46,8 @@ function Written({ month, job }: { month: string; job: Job<object, object> }) {
 }
 
 function Writing({ of, month }: { of: Community; month: string }) {
-  const list = `${of.name} points`;
-  const [points] = useList(list);
-  const [asksForList] = useState(points === undefined);
+  const points = usePoints(of.name);
+  const hasList = useStoredList(of.name).value;
   const [options, setOptions] = useState({
     layout: "fr-producer",
     operation: "",
@@ -58,7 +57,7 @@ function Writing({ of, month }: { of: Community; month: string }) {
   const [asked, setAsked] = useState<{ options: object }>();
   const isOwn = options.layout === "own";
   async function run(): Promise<void> {
-    if (!points || (isOwn && !own)) throw new UserError(t("community.prices.no_file"));
+    if (!(points || hasList) || (isOwn && !own)) throw new UserError(t("community.prices.no_file"));
     setAsked({ options });
   }
   const write = () =>
@@ -93,9 +92,7 @@ function Writing({ of, month }: { of: Community; month: string }) {
           label={t("community.coefficients.operation")}
           hint={t("community.coefficients.operation.hint")}
         />
-        {asksForList && (
-          <ListField name={list} label={t("community.points")} hint={t("community.points.hint")} />
-        )}
+        {hasList === false && <PointsField contract={of.name} />}
         <Ask question={questionOf("allow-gaps")} {...field("allow-gaps")} />
       </Form>
       {asked?.options === options && (

@@ -2,7 +2,7 @@
 
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { isCommunity, isSeller } from "../my/shapes";
+import { declaresTable, isCommunity } from "../my/shapes";
 import { gather } from "../shell/load";
 import { headerParties } from "../shell/roles";
 import { type Visit, visit } from "../shell/visit";
@@ -15,21 +15,9 @@ export interface Community {
   /** Signs the readings, and alone sees them all. */
   grid: string;
   zone: string;
-  /** The template `community`, which keeps all accounts; else `solar`. */
-  isSeller?: boolean;
-  /** Version 2 of the template: also meter prices, correctable VAT rates and VAT refunds. */
-  hasAdjustments?: boolean;
-  hasDeposits?: boolean;
-  /** Version 3: keys, producers as sellers, prices by time, and days that wait to be settled. */
-  hasKeys?: boolean;
-  closesBooks?: boolean;
 }
 
 const BALANCES_MAX = 256;
-
-export function declares(list: { name: string }[], names: string[]): boolean {
-  return names.every((name) => list.some((one) => one.name === name));
-}
 
 export function signerOf(schema: SchemaReply, event: string): string {
   return schema.events.find(({ name }) => name === event)?.signers?.parties[0] ?? "";
@@ -45,11 +33,6 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
         name: schema.contract?.name ?? "",
         title: schema.contract?.title ?? "",
         organiser: signerOf(schema, "admit"),
-        isSeller: isSeller(schema),
-        hasAdjustments: declares(schema.events, ["adjust"]),
-        hasDeposits: declares(schema.events, ["set_deposit"]),
-        hasKeys: declares(schema.events, ["set_key"]),
-        closesBooks: declares(schema.events, ["close_books"]),
         grid: signerOf(schema, "metering"),
         zone: dated?.zone || "UTC",
       };
@@ -57,7 +40,15 @@ export async function communitiesOf(who: Visit): Promise<Community[]> {
     .filter(({ organiser, grid }) => [organiser, grid].includes(who.party));
 }
 
-export function rowsOf<T>(c: Community, table: string, keys: Key[] = [], options?: RowsOptions) {
+/** Accounts can be read before an upgrade, so a table that the version lacks counts as empty. */
+export async function rowsOf<T>(
+  c: Community,
+  table: string,
+  keys: Key[] = [],
+  options?: RowsOptions,
+) {
+  const schema = (await visit().schemas()).find(({ contract }) => contract?.name === c.name);
+  if (schema && !declaresTable(schema, table)) return [];
   return gather(visit().ledger.rows<T>(c.name, table, keys, { pageSize: 1000, ...options }));
 }
 
@@ -78,10 +69,7 @@ export interface Member {
   meter: string;
   /** The party that is billed for it. */
   owner: string;
-  /** Who both produces and consumes is two members. */
   side: "made" | "used";
-  /** A producer's first one. */
-  price?: Amount;
   presence: { since: string; inside: boolean }[];
 }
 
@@ -91,7 +79,8 @@ export const [ALWAYS, NEVER] = ["0001-01-01", "9999-12-31"];
 type Span = { meter: string; since: string; until: string };
 type Point = Span & Pick<Member, "owner" | "side">;
 
-async function pointsOf(c: Community, owner?: string): Promise<Member[]> {
+/** With `owner`, only her rows are read. */
+export async function membersOf(c: Community, owner?: string): Promise<Member[]> {
   const held = owner ? await rowsOf<Point>(c, "holding", [owner]) : undefined;
   const read = async <T>(table: string, keysOf: (one: Point) => Key[]) =>
     (
@@ -119,25 +108,6 @@ async function pointsOf(c: Community, owner?: string): Promise<Member[]> {
 
 export function ownersOf(members: Member[]): string[] {
   return [...new Set(members.map(({ owner }) => owner))];
-}
-
-/** With `owner`, only her rows are read. */
-export async function membersOf(c: Community, owner?: string): Promise<Member[]> {
-  if (c.isSeller) return pointsOf(c, owner);
-  const keys = owner ? [owner] : [];
-  const [producers, consumers, presence] = await Promise.all([
-    rowsOf<{ meter: string; price: Amount }>(c, "producer", keys),
-    rowsOf<{ meter: string }>(c, "member", keys),
-    rowsOf<{ meter: string; since: string; inside: boolean }>(c, "presence", keys),
-  ]);
-  return [
-    ...producers.map(({ meter, price }) => ({ meter, price, side: "made" as const })),
-    ...consumers.map(({ meter }) => ({ meter, side: "used" as const })),
-  ].map((one) => ({
-    ...one,
-    owner: one.meter,
-    presence: presence.filter(({ meter }) => meter === one.meter),
-  }));
 }
 
 export async function rolesOf(c: Community): Promise<Record<string, string>> {

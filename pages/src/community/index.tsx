@@ -1,9 +1,9 @@
 /** The manager of an energy community: from the grid operator's files to bills and payments. */
+
 import { prepareNames } from "../shell/names";
+import { UpgradeNotice, upgradeFor } from "../shell/up-to-date";
 import "./community.css";
 import type { FunctionComponent } from "preact";
-import { useEffect } from "preact/hooks";
-import { peopleListOf } from "../jobs/parts";
 import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
 import { Page, Tabs } from "../shell/layout";
@@ -21,27 +21,20 @@ import { Keys } from "./keys";
 import { MemberActions, Members } from "./members";
 import { loadMeterNumbers } from "./meter-numbers";
 import { Month } from "./month";
-import { Origin } from "./origin";
 import { PriceActions, Prices } from "./prices-tab";
 import { Readings } from "./readings";
 
-function tabsOf(of: Community | undefined) {
+/** Until the contract is upgraded, the manager can only read the accounts. */
+function tabsOf(of: Community | undefined, isOutdated: boolean) {
   const isManager = visit().party === of?.organiser;
+  if (isOutdated) return isManager ? (["members", "books"] as const) : [];
   return [
     ...(["month", "import"] as const),
-    ...(isManager ? (["members"] as const) : []),
-    ...(isManager && of?.isSeller ? (["prices"] as const) : []),
-    ...(isManager && of?.hasKeys ? (["key"] as const) : []),
-    ...(isManager && of?.isSeller ? (["books", "adjustments"] as const) : []),
-    ...(of?.isSeller ? [] : (["origin"] as const)),
+    ...(isManager ? (["members", "prices", "key", "books", "adjustments"] as const) : []),
   ];
 }
 
-/** Release 0.4 had the bank files here, and bookmarks still lead to it. */
-function ToBankFiles({ of }: { of: Community }) {
-  useEffect(() => location.replace(href("bank", of.name)), []);
-  return null;
-}
+type Tab = ReturnType<typeof tabsOf>[number];
 
 /** By tab. Each has a button that leads to the part "import". */
 const ACTIONS = new Map<string, FunctionComponent<{ of: Community; imports: boolean }>>([
@@ -57,21 +50,26 @@ function labelAmong(all: Community[], of: Community): string {
   return hasNamesake ? of.name : titleOf(of);
 }
 
-/** If the stored list cannot be fetched, the screens ask for the file. */
 async function loadList(of: Community): Promise<void> {
-  await Promise.all([peopleListOf(of.name), prepareNames(of.name)]);
+  await prepareNames(of.name);
   await loadMeterNumbers(of);
 }
 
 /** `part` is a month such as 2026-07, or "import". */
-function Screens({ of, tab, part }: { of: Community; tab: string; part: string | undefined }) {
+function Screens(props: {
+  of: Community;
+  tabs: readonly Tab[];
+  tab: string;
+  part: string | undefined;
+}) {
+  const { of, tabs, tab, part } = props;
   const list = useLoad(() => loadList(of), [of]);
   useNames();
   if (list.state === "loading") return <Waiting />;
   return (
     <>
       <Tabs
-        tabs={tabsOf(of).map((one) => ({
+        tabs={tabs.map((one) => ({
           href: href("community", of.name, one),
           label: t(`community.tab.${one}`),
           current: one === tab,
@@ -86,24 +84,32 @@ function Screens({ of, tab, part }: { of: Community; tab: string; part: string |
         {tab === "key" && <Keys of={of} />}
         {tab === "books" && <Books of={of} />}
         {tab === "adjustments" && <Adjustments of={of} />}
-        {tab === "origin" && <Origin of={of} />}
       </div>
     </>
   );
 }
 
+async function loadCommunities() {
+  const [all] = await Promise.all([communitiesOf(visit()), loadMessages()]);
+  const upgrades = await Promise.all(all.map(({ name }) => upgradeFor({ contract: name })));
+  return { all, upgrades };
+}
+
 /** #/community/CONTRACT/TAB/PART */
 export function CommunityPage({ path }: { path: string[] }) {
-  const load = useLoad(() => Promise.all([communitiesOf(visit()), loadMessages()]), []);
-  const [all = []] = load.value ?? [];
-  const [name = all[0]?.name, tab = "month", part] = path;
-  const of = all.find((one) => one.name === name);
+  const load = useLoad(loadCommunities, []);
+  const { all = [], upgrades = [] } = load.value ?? {};
+  const of = all.find((one) => one.name === (path[0] ?? all[0]?.name));
+  const upgrade = of && upgrades[all.indexOf(of)];
+  const tabs: readonly Tab[] = tabsOf(of, !!upgrade);
+  const asked = path[1] ?? "month";
+  const isClosed = !!upgrade && (!tabs.some((one) => one === asked) || path[2] !== undefined);
+  const [tab = "", part] = isClosed ? tabs.slice(0, 1) : [asked, path[2]];
   const Actions = ACTIONS.get(tab);
   const isPart = part === undefined || isMonth(part) || (!!Actions && part === "import");
-  const exists = of && isPart && tabsOf(of).some((one) => one === tab);
+  const exists = of && isPart && tabs.some((one) => one === tab);
   function screen() {
-    if (of && tab === "bank") return <ToBankFiles of={of} />;
-    if (!exists) return <p>{t("shell.nowhere.help")}</p>;
+    if (!of || !(exists || upgrade)) return <p>{t("shell.nowhere.help")}</p>;
     return (
       <>
         {all.length > 1 && (
@@ -114,14 +120,15 @@ export function CommunityPage({ path }: { path: string[] }) {
             onValue={(other) => go("community", other)}
           />
         )}
-        <Screens {...{ of, tab, part }} />
+        {upgrade && <UpgradeNotice upgrade={upgrade} />}
+        {exists && <Screens {...{ of, tabs, tab, part }} />}
       </>
     );
   }
   return (
     <Page
       title={of ? titleOf(of) : t("community.title")}
-      actions={exists && Actions && <Actions of={of} imports={part === "import"} />}
+      actions={exists && !upgrade && Actions && <Actions of={of} imports={part === "import"} />}
     >
       <Loaded load={load}>{screen}</Loaded>
     </Page>

@@ -1,10 +1,9 @@
 /** Statements of account and reminder letters, for all members or for one. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { stored } from "../directory/list";
 import { Form as EventForm } from "../forms/form";
-import { filesOf, type Job, runJob } from "../jobs/job";
-import { PeopleField, peopleListOf, Said, useList } from "../jobs/parts";
+import { type Job, runJob } from "../jobs/job";
+import { MissingList, Said } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { periodText } from "../my/periods";
 import { Choice, Form, save } from "../shell/controls";
@@ -65,8 +64,6 @@ export function LetterForm(props: {
   children?: ComponentChildren;
 }) {
   const { of, kind, period = "", to = "" } = props;
-  const list = `${of.name} people`;
-  const [people] = useList(list);
   const [made, setMade] = useState<{ job: Job<Report, object>; request: string }>();
   const isReminder = kind === "reminders";
   const options = {
@@ -80,7 +77,7 @@ export function LetterForm(props: {
   async function make(): Promise<void> {
     const job = await runJob<Report, object>(
       { name: "letters", actions: [], of, as: visit() },
-      { options, files: filesOf("people", [await peopleListOf(of.name)]) },
+      { options },
     );
     setMade({ job, request });
   }
@@ -88,7 +85,7 @@ export function LetterForm(props: {
     <>
       <Form label={t(to ? "member.letter.make" : "community.letters.make")} run={make}>
         {props.children}
-        {!(to && people && stored.has(people)) && <PeopleField name={list} />}
+        <MissingList contract={of.name} />
       </Form>
       {made?.request === request && <Made key={made} job={made.job} name={kind} />}
     </>

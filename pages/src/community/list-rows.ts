@@ -40,13 +40,13 @@ const days: Reader = async ({ of }, meter) => {
 };
 
 /** Without its day, an import could bring a future value forward. A past one needs none. */
-const ifFuture = (of: Community, day = "") => (of.isSeller && day > todayIn(of) ? day : "");
+const ifFuture = (of: Community, day = "") => (day > todayIn(of) ? day : "");
 
 /** The latest ones. */
 export async function priceCells({ of, schema }: Source, meter: Member): Promise<Cells> {
   const isProducer = meter.side === "made";
   const all = await rowsIn<PriceRow>(schema, isProducer ? "tariff" : "meter_price", [meter.meter]);
-  const { price = meter.price, by_time, since } = all.at(-1) ?? {};
+  const { price, by_time, since } = all.at(-1) ?? {};
   return {
     [isProducer ? "price" : "consumer price"]: text(price),
     "price since": ifFuture(of, since),

@@ -59,25 +59,20 @@ function Statement({ of, party }: Membership) {
   );
 }
 
-/** Version 1 of the contract sets deadlines only for all late payers of a month. */
-function Reminder({ of, schema, party }: Membership) {
-  const declared = schema.events.find(({ name }) => name === "remind");
+function Reminder({ of, party }: Membership) {
   return (
     <>
-      {declared?.arguments.some(({ name }) => name === "who") && (
-        <>
-          <p>{t("member.remind.help")}</p>
-          <Form
-            contract={of.name}
-            event="remind"
-            name={party}
-            fixed={{ period: `${todayIn(of).slice(0, 7)}-01`, who: party }}
-            hidden={["period"]}
-            options={{ who: optionsOf([party]) }}
-            action={t("member.remind.deadline")}
-          />
-        </>
-      )}
+      <p>{t("member.remind.help")}</p>
+      <Form
+        contract={of.name}
+        event="remind"
+        name={party}
+        fixed={{ period: `${todayIn(of).slice(0, 7)}-01`, who: party }}
+        hidden={["period"]}
+        options={{ who: optionsOf([party]) }}
+        action={t("member.remind.deadline")}
+      />
+
       <LetterForm of={of} kind="reminders" to={party} />
     </>
   );
@@ -147,8 +142,8 @@ export function actionsOf(
     action(t("my.statement"), () => <Statement {...member} />),
     isPositive(overdue ?? open) && action(t("member.remind"), () => <Reminder {...member} />),
     meters.length > 0 && termAction(t("member.charge"), name, charge),
-    ...(of.hasAdjustments ? adjustments : []),
-    of.hasDeposits && meters.length > 0 && action(t("member.deposit"), depositForm),
+    ...adjustments,
+    meters.length > 0 && action(t("member.deposit"), depositForm),
     isCreditKept && termAction(t("member.refund"), name, { of, event: "refund", fixed: { who } }),
   ];
 }

@@ -7,46 +7,34 @@ import { Card } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { Plot } from "../shell/plot";
 import { t } from "../shell/words";
-import { addMonths, daysOf } from "./calendar";
+import { addMonths } from "./calendar";
 import type { Member } from "./contract";
 import type { Membership } from "./member-record";
 
 const MONTHS = 12;
 
-/** Of `monthly`, or with a day of `daily`. */
-type Row = {
-  period: string;
-  meter: string;
-  day?: string;
-  side?: string;
-  energy: Amount;
-  local: Amount;
-};
+/** Of `monthly`. */
+type Row = { period: string; meter: string; energy: Amount; local: Amount };
 
-/**
- * The year up to her last reading. The template `solar` has no monthly sums, and a year of its
- * days would outweigh the rest of the page, so it shows her last month.
- */
-async function energyOf({ of, schema, meters }: Membership) {
-  const table = of.isSeller ? "monthly" : "daily";
+/** The year up to her last reading. */
+async function energyOf({ schema, meters }: Membership) {
   const where = { meter: [...new Set(meters.map(({ meter }) => meter))] };
-  const [newest] = await rowsIn<Row>(schema, table, [], { where, descending: true }, 1);
+  const [newest] = await rowsIn<Row>(schema, "monthly", [], { where, descending: true }, 1);
   if (newest === undefined) return undefined;
   const last = newest.period.slice(0, 7);
   const months = Array.from(
     { length: MONTHS },
     (_, at) => `${addMonths(last, at + 1 - MONTHS)}-01`,
   );
-  const from = of.isSeller ? months[0] : newest.period;
-  const rows = await rowsIn<Row>(schema, table, [], { where, from });
-  return { rows, parts: of.isSeller ? months : daysOf(last), isByMonth: !!of.isSeller };
+  const rows = await rowsIn<Row>(schema, "monthly", [], { where, from: months[0] });
+  return { rows, parts: months };
 }
 
 type Energy = NonNullable<Awaited<ReturnType<typeof energyOf>>>;
 
-export function SidePlot({ rows, parts, isByMonth, side }: Energy & { side: Member["side"] }) {
+export function SidePlot({ rows, parts, side }: Energy & { side: Member["side"] }) {
   function kWh(part: string, amountOf: (row: Row) => Amount): number | null {
-    const within = rows.filter(({ period, day = period }) => day === part);
+    const within = rows.filter(({ period }) => period === part);
     if (within.length === 0) return null;
     return Math.round(within.reduce((sum, row) => sum + wh(amountOf(row)), 0)) / 1000;
   }
@@ -54,12 +42,10 @@ export function SidePlot({ rows, parts, isByMonth, side }: Energy & { side: Memb
   const [first = "", last = ""] = [parts[0], parts.at(-1)].map((day) => day && format.month(day));
   return (
     <Plot
-      title={`${t(`community.sum.${side}`)}, ${isByMonth ? `${first} – ${last}` : last}`}
-      head={t(isByMonth ? "community.month" : "community.day")}
-      labels={parts.map((part) => (isByMonth ? format.month(part) : format.day(part)))}
-      ticks={parts.map((part) =>
-        format.day(part, isByMonth ? { month: "short" } : { day: "numeric" }),
-      )}
+      title={`${t(`community.sum.${side}`)}, ${first} – ${last}`}
+      head={t("community.month")}
+      labels={parts.map((part) => format.month(part))}
+      ticks={parts.map((part) => format.day(part, { month: "short" }))}
       unit="kWh"
       series={[
         { label: t("community.sum.local"), colour: "sun", values: values(({ local }) => local) },
@@ -78,8 +64,7 @@ export function MemberEnergy(member: Membership) {
     () => energyOf(member),
     [member.of.name, member.party, member.meters.length],
   );
-  const sideOf = (row: Row) =>
-    row.side ?? member.meters.find(({ meter }) => meter === row.meter)?.side;
+  const sideOf = (row: Row) => member.meters.find(({ meter }) => meter === row.meter)?.side;
   function show(energy: Energy | undefined) {
     if (energy === undefined) return <p>{t("member.energy.none")}</p>;
     return (["used", "made"] as const).map((side) => {

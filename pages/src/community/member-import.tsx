@@ -192,16 +192,14 @@ function Preview({ of, file, job, signing, isDone }: Shown<Plan> & { of: Communi
 
 /** The set-up command writes it, with headings in its country's language. */
 async function saveBlankList(of: Community): Promise<void> {
-  const { zone, isSeller } = of;
   const { seller } = (await termsOf(of)).terms;
   const country = { de: "AT", fr: "FR", en: "", nl: "" }[language()];
   const options = {
     name: "blank",
     effective: "2026-01-01",
-    zone,
+    zone: of.zone,
     vat: "0",
-    template: isSeller ? "community" : "solar",
-    ...(isSeller && seller !== "producers" ? { price: "0.1" } : { seller: "producers" }),
+    ...(seller !== "producers" ? { price: "0.1" } : { seller: "producers" }),
     ...(country && { country }),
   };
   const { files, messages } = await desk("community-new", { options });

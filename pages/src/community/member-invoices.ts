@@ -1,7 +1,6 @@
 /** A member's invoices and credit notes as the ledger has them, also before they are archived. */
 import type { Amount } from "concordat";
-import { filesOf, runAndSeal } from "../jobs/job";
-import { peopleListOf } from "../jobs/parts";
+import { runAndSeal } from "../jobs/job";
 import type { ListedDocument } from "../letters/document-list";
 import { selfBilledKind } from "../my/bill-lines";
 import type { Bill } from "../my/bills";
@@ -14,17 +13,14 @@ import { partyName } from "../shell/names";
 import { language, t, UserError } from "../shell/words";
 import type { Membership } from "./member-record";
 
-/** Of `document` in either template, or of `sale_document`. */
+/** Of `document` or `sale_document`. */
 interface Row {
   period: string;
   months?: bigint;
-  number?: string;
+  number: string;
   cites?: string;
-  no?: bigint;
   side?: "made" | "used";
   producer?: string;
-  payer?: string;
-  seller?: string;
   issued: string;
   due: string;
   gross: Amount;
@@ -34,14 +30,10 @@ const billedIn = ({ period, months }: Pick<Row, "period" | "months">) =>
   periodOf(period, Number(months ?? 1));
 
 /** The tables are keyed by period first, so the node finds her rows by its index. */
-async function documentsOf({ of, schema, party }: Membership, most: number): Promise<Row[]> {
-  const read = (table: string, key: string) =>
-    rowsIn<Row>(schema, table, [], { where: { [key]: party }, descending: true }, most);
-  const all = await Promise.all(
-    of.isSeller
-      ? [read("document", "who"), read("sale_document", "who")]
-      : [read("document", "payer"), read("document", "seller")],
-  );
+async function documentsOf({ schema, party }: Membership, most: number): Promise<Row[]> {
+  const read = (table: string) =>
+    rowsIn<Row>(schema, table, [], { where: { who: party }, descending: true }, most);
+  const all = await Promise.all([read("document"), read("sale_document")]);
   const order = ({ period, issued }: Row) => period + issued;
   return all
     .flat()
@@ -77,10 +69,9 @@ async function saveFile(
     lang: language(),
     "as-issued": "true",
   };
-  const files = filesOf("people", [await peopleListOf(of.name)]);
-  const [work] = await Promise.all([runAndSeal("bills", { options, files }), loadMessages()]);
+  const [work] = await Promise.all([runAndSeal("bills", { options }), loadMessages()]);
   const [line] = linesOf(work.output);
-  const name = of.isSeller ? `${line && stemOf(JSON.parse(line))}.pdf` : `${month}-${party}.html`;
+  const name = `${line && stemOf(JSON.parse(line))}.pdf`;
   const file = work.files.find((one) => one.name === name);
   if (file === undefined) {
     throw new UserError(`${t("community.bills.not")} ${work.findings.map(translate).join(" · ")}`);
@@ -99,12 +90,10 @@ function kindOf({ side, cites, gross }: Row): string {
 }
 
 export async function invoiceOf(member: Membership, row: Row): Promise<Invoice> {
-  const { of, party } = member;
-  const isHerSale = row.side === "made" || row.seller === party;
-  const amount = isHerSale ? row.gross.negate() : row.gross;
-  const other = row.producer ?? (isHerSale ? row.payer : row.seller);
-  const about = [periodText(billedIn(row)), other && (await partyName(of.name, other))];
-  const number = row.number ?? `${row.no}`;
+  const { side, gross, producer, number } = row;
+  const amount = side === "made" ? gross.negate() : gross;
+  const seller = producer && (await partyName(member.of.name, producer));
+  const about = [periodText(billedIn(row)), seller];
   const stemOf = ({ bought, sold }: Bill) =>
     [...bought, ...sold].find((one) => one.number === number)?.file;
   return {
@@ -113,7 +102,7 @@ export async function invoiceOf(member: Membership, row: Row): Promise<Invoice> 
     issued: row.issued,
     due: row.due,
     amount,
-    archivedAs: row.number ?? `${row.seller}-${row.no}`,
+    archivedAs: number,
     download: () => saveFile(member, billedIn(row), stemOf),
   };
 }

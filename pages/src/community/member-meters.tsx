@@ -16,7 +16,6 @@ import { type KeyPart, percentText } from "../my/allocation";
 import { rowsIn } from "../my/shapes";
 import { href } from "../shell/address";
 import { current } from "../shell/cache";
-import * as format from "../shell/format";
 import { Badge, Card, Facts, Notice } from "../shell/layout";
 import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { hasDirectory, partyName, useNames } from "../shell/names";
@@ -33,7 +32,7 @@ import { MeterMistake } from "./meter-mistake";
 import { isRemoved, loadMeterNumbers } from "./meter-numbers";
 import { type MeterTax, type Taxation, taxesOf } from "./meter-taxes";
 import { lastDayOf, priceOn, pricesOf, spansOf, spansText, Timeline } from "./meter-text";
-import { type PriceRow, perKwh } from "./price-text";
+import type { PriceRow } from "./price-text";
 import { optionsOf, type Term, termAction } from "./terms";
 import { Unsettled } from "./unsettled";
 
@@ -42,19 +41,18 @@ const KEYS_SHOWN = 6;
 
 type Dated = { since: string };
 
-async function meterOf({ of, schema }: Membership, member: Member, keys: Dated[]) {
+async function meterOf({ schema }: Membership, member: Member, keys: Dated[]) {
   const { meter, side } = member;
   const partIn = async ({ since }: Dated) => ({
     ...(await rowsIn<KeyPart>(schema, "key_part", [since, meter]))[0],
     since,
   });
-  const [tariffs, taxes, amended, parts] = await Promise.all([
+  const [tariffs, taxes, parts] = await Promise.all([
     rowsIn<PriceRow>(schema, side === "made" ? "tariff" : "meter_price", [meter]),
     rowsIn<MeterTax>(schema, "meter_tax", [meter]),
-    rowsIn<{ period: string; price: Amount }>(schema, "amended", [meter]),
-    Promise.all(of.hasKeys && side === "used" ? keys.map(partIn) : []),
+    Promise.all(side === "used" ? keys.map(partIn) : []),
   ]);
-  return { ...member, tariffs, taxes, amended: side === "made" ? amended : [], parts };
+  return { ...member, tariffs, taxes, parts };
 }
 
 /** Whether they sell in any month, by the contract's text or by an event. */
@@ -104,15 +102,12 @@ function factsOf({ of, taxation, terms, sell }: Records, meter: Meter) {
   const today = todayIn(of);
   const general = (meter.side === "made" ? terms.producer_vat : terms.vat) as Amount | undefined;
   const shares = meter.parts.map((part) => ({ since: part.since, text: partText(part) }));
-  const amended = meter.amended.map(
-    ({ period, price }) => `${format.month(period)}: ${perKwh(price)}`,
-  );
   const lines = (texts: string[]) => texts.map((text) => <div key={text}>{text}</div>);
   const spans = spansText(meter);
   const facts: [string, ComponentChildren][] = [
     [t("community.presence"), spans.length > 0 ? lines(spans) : t("community.change.none")],
   ];
-  const paysProducers = meter.side === "used" && (!of.isSeller || terms.seller === "producers");
+  const paysProducers = meter.side === "used" && terms.seller === "producers";
   // In a month in which the producers sell, the community has no price.
   const usual = sell ? t("member.price.usual") : undefined;
   const prices = <Timeline all={pricesOf(meter, today, usual)} today={today} />;
@@ -120,8 +115,7 @@ function factsOf({ of, taxation, terms, sell }: Records, meter: Meter) {
     t("community.price"),
     paysProducers && meter.tariffs.length === 0 ? t("member.price.producers") : prices,
   ]);
-  if (amended.length > 0) facts.push([t("member.price.amended"), lines(amended)]);
-  if (of.isSeller && (!paysProducers || taxation.some(({ side }) => side === "used"))) {
+  if (!paysProducers || taxation.some(({ side }) => side === "used")) {
     const all = taxesOf(meter, meter.taxes, taxation, general);
     facts.push([t("community.vat.title"), <Timeline key="taxes" all={all} today={today} />]);
   }
@@ -146,20 +140,6 @@ function priceActions(records: Records, meter: Meter, action: ActionMaker) {
   const { price, by_time } = priceOn(meter, since);
   const isProducer = meter.side === "made";
   const given = { since, price };
-  if (!of.isSeller) {
-    const [admit, correct] = [t("member.price.next.help"), t("community.reprice.help")];
-    return [
-      isProducer &&
-        action(t("member.price.change"), {
-          event: "admit",
-          given,
-          without: ["since"],
-          help: admit,
-        }),
-      isProducer &&
-        action(t("community.reprice"), { event: "correct_price", given, help: correct }),
-    ];
-  }
   const hasBuyers = isProducer && sell;
   async function schedules() {
     const names = (await rowsOf<{ name: string }>(of, "price_bands")).map(({ name }) => name);
@@ -174,7 +154,7 @@ function priceActions(records: Records, meter: Meter, action: ActionMaker) {
   const forBuyer = { given: { since }, options: async () => ({ who: await buyersOf(records) }) };
   const event = isProducer ? "correct_price" : "set_meter_price";
   return [
-    (isProducer || of.hasAdjustments) && action(t("member.price.change"), { event, given }),
+    action(t("member.price.change"), { event, given }),
     hasSchedules && action(t("member.price.by_time"), { event: "set_time_price", ...byTime }),
     hasBuyers && action(t("member.price.pair"), { event: "set_pair_price", ...forBuyer }),
   ];
@@ -184,9 +164,7 @@ type ActionMaker = (label: string, term: Omit<Term, "of">) => ReturnType<typeof 
 
 function actionsOf(records: Records, meter: Meter) {
   const { of, party } = records;
-  const about = of.isSeller
-    ? withName(meter.meter)
-    : `${withName(party)}, ${t(`community.${meter.side}`)}`;
+  const about = withName(meter.meter);
   const action: ActionMaker = (label, term) =>
     termAction(label, about, { ...term, of, fixed: { meter: meter.meter, ...term.fixed } });
   const last = lastDayOf(meter);
@@ -197,7 +175,7 @@ function actionsOf(records: Records, meter: Meter) {
   }
   const leave = {
     event: "leave",
-    fixed: of.isSeller ? { who: party } : {},
+    fixed: { who: party },
     given: { last_day: last },
     help: t("community.leave.help"),
   };
@@ -205,7 +183,7 @@ function actionsOf(records: Records, meter: Meter) {
   const resume = {
     event: "admit",
     fixed: {
-      ...(of.isSeller && { owner: party }),
+      owner: party,
       price: isProducer ? priceOn(meter, nextFirstIn(of)).price : undefined,
     },
     given: { since: last && addDays(last, 1) },
@@ -213,10 +191,10 @@ function actionsOf(records: Records, meter: Meter) {
     help: t("member.resume.help"),
   };
   const takesPart = spansOf(meter).length > 0;
-  if (of.isSeller && !takesPart) return [action(t("member.resume"), resume)];
+  if (!takesPart) return [action(t("member.resume"), resume)];
   return [
     ...priceActions(records, meter, action),
-    isProducer && of.hasKeys && action(t("member.taxes"), { event: "set_meter_tax", given: taxes }),
+    isProducer && action(t("member.taxes"), { event: "set_meter_tax", given: taxes }),
     action(t(last ? "member.leave.correct" : "member.leave"), leave),
     !!last && action(t("member.resume"), resume),
   ];
@@ -224,10 +202,9 @@ function actionsOf(records: Records, meter: Meter) {
 
 type MeterProps = { records: Records; meter: Meter; onRemoved(meter: Meter): void };
 
-/** In the template `solar`, a meter has no record of its own that could be cancelled. */
 function mistakeActions({ records, meter, onRemoved }: MeterProps) {
   const number = meterNumberOf(meter.meter);
-  if (!records.of.isSeller || !hasDirectory() || number === undefined) return [];
+  if (!hasDirectory() || number === undefined) return [];
   const action = (label: string, corrects: boolean) => ({
     label,
     title: `${label} · ${withName(meter.meter)}`,
@@ -343,7 +320,7 @@ export function Meters(member: Membership) {
     <Card>
       <div class="heading">
         <h2>{t("member.meters")}</h2>
-        {of.isSeller && hasDirectory() && (
+        {hasDirectory() && (
           <a class="button" href={href("people", "add", of.name, party)}>
             {t("member.meters.add")}
           </a>

@@ -38,11 +38,16 @@ export function accountOf(member: Membership) {
     const [row] = await rowsIn<{ amount: Amount }>(schema, table, [party]);
     return row?.amount ?? inEuros(0);
   }
+  /** Her account can be read before the upgrade that brings deposits. */
+  const amountHeld = () =>
+    schema.families.some(({ name }) => name === "deposits")
+      ? visit().ledger.balance(of.name, "deposits", party)
+      : undefined;
   return current(["member's account", of.name, party], async () => {
     const { ledger } = visit();
     const [balance, deposit, cases, collecting, prepaid, writtenOff] = await Promise.all([
       ledger.balance(of.name, "wallet", party),
-      of.hasDeposits ? ledger.balance(of.name, "deposits", party) : undefined,
+      amountHeld(),
       casesOf(schema, party),
       amountIn("bank_asked"),
       amountIn("prepaid"),

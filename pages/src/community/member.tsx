@@ -47,10 +47,9 @@ function Figures({ member, note }: { member: Membership; note: string | undefine
   return <Loaded load={load}>{(account) => <AccountFigures {...{ account, note }} />}</Loaded>;
 }
 
-/** The template `solar` has none: its bills state the account themselves. */
 async function actions({ office, party }: Props): Promise<RecordAction[]> {
   const member = await membershipOf(office.schema, party);
-  if (!member?.of.isSeller) return [];
+  if (!member) return [];
   const [account, ofMeters] = await Promise.all([
     accountOf(member),
     member.meters.length > 0 ? membershipActions(member) : [],
@@ -72,7 +71,7 @@ export const MEMBER_PART = {
   Main: cardsOf((member) => (
     <>
       {member.meters.length > 0 && <Meters {...member} />}
-      {member.of.hasAdjustments && <AdjustmentsCard {...member} />}
+      <AdjustmentsCard {...member} />
     </>
   )),
   Side: cardsOf(

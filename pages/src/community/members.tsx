@@ -40,7 +40,7 @@ async function listOf(of: Community) {
   const [members, made, used, { terms }, { supplier }] = await Promise.all([
     membersOf(of),
     rowsOf<PriceRow>(of, "tariff"),
-    of.hasAdjustments ? rowsOf<PriceRow>(of, "meter_price") : [],
+    rowsOf<PriceRow>(of, "meter_price"),
     termsOf(of),
     rolesOf(of),
   ]);

@@ -1,6 +1,6 @@
 /** The real numbers of meters, which only the member list has. */
-import { stored } from "../directory/list";
-import { adoptMeterNumbers, meterNumberOf, ownerOf, peopleListOf } from "../jobs/parts";
+import { hasStoredList } from "../directory/list";
+import { adoptMeterNumbers, meterNumberOf, ownerOf, pointsOf } from "../jobs/parts";
 import { desk } from "../shell/desk";
 import { atThisGateway } from "../shell/names";
 import { t, UserError } from "../shell/words";
@@ -10,10 +10,10 @@ type Numbered = { member: string; party: string; meter: string };
 
 /** Those of one member, or of all. None if the list has none. */
 export async function readMeterNumbers(of: Community, member?: string): Promise<Numbered[]> {
-  const file = await peopleListOf(of.name);
-  if (file === undefined) return [];
+  const file = pointsOf(of.name);
+  if (file === undefined && !(await hasStoredList(of.name))) return [];
   const options = { contract: of.name, ...(member && { member }) };
-  const { exit, output, messages } = await (stored.has(file)
+  const { exit, output, messages } = await (file === undefined
     ? desk("community-meters", { options }, atThisGateway())
     : desk("community-meters", { options, files: [{ role: "points", file }] }));
   if (exit !== 0) throw new UserError(t("member.meters.failed"), { cause: messages });

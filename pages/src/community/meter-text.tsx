@@ -9,8 +9,8 @@ import { type Price, type PriceRow, perKwh, timePriceText } from "./price-text";
 /** `tariffs` are in the order of their days. */
 export type Priced = Member & { tariffs: PriceRow[] };
 
-export function priceOn({ price, tariffs }: Priced, day: string): Price {
-  return tariffs.findLast(({ since }) => since <= day) ?? { price };
+export function priceOn({ tariffs }: Priced, day: string): Price {
+  return tariffs.findLast(({ since }) => since <= day) ?? {};
 }
 
 export function priceText({ side }: Member, { price, by_time }: Price): string {
@@ -51,9 +51,12 @@ export function Timeline({ all, today }: { all: Dated[]; today: string }) {
 export function pricesOf(meter: Priced, today: string, usual?: string): Dated[] {
   // Without a first day, a past own price may well have begun with the contract.
   const isOwnFromStart = isAlways(firstDayOf(meter)) && (meter.tariffs[0]?.since ?? NEVER) <= today;
-  // In the template `community`, a producer's first price is a tariff like the later ones.
-  const hasFirst = meter.side === "used" ? !isOwnFromStart : meter.price !== undefined;
-  const rows = [...(hasFirst ? [{ since: ALWAYS, price: meter.price }] : []), ...meter.tariffs];
+  // A producer's first price is a tariff like the later ones.
+  const hasFirst = meter.side === "used" && !isOwnFromStart;
+  const rows: (Price & { since: string })[] = [
+    ...(hasFirst ? [{ since: ALWAYS }] : []),
+    ...meter.tariffs,
+  ];
   const textOf = (row: Price) =>
     usual && !row.price && !row.by_time ? usual : priceText(meter, row);
   const texts = rows.map((row) => ({ since: row.since, text: textOf(row) }));
@@ -85,12 +88,8 @@ export function presenceText(member: Member, today: string): string {
 
 /** Each span in which it takes part. An open end has no day. */
 export function spansOf({ presence }: Member) {
-  const all = isAlways(presence[0]?.since ?? "")
-    ? presence
-    : [{ since: ALWAYS, inside: true }, ...presence];
-  const changes = all.filter(({ inside }, at) => inside !== all[at - 1]?.inside);
-  return changes.flatMap(({ since, inside }, at) => {
-    const end = changes[at + 1]?.since;
+  return presence.flatMap(({ since, inside }, at) => {
+    const end = presence[at + 1]?.since;
     const span = { first: isAlways(since) ? undefined : since, last: end && addDays(end, -1) };
     return inside ? [span] : [];
   });

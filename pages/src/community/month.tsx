@@ -23,7 +23,6 @@ import { Coefficients } from "./coefficients";
 import { type Community, rowsOf, total } from "./contract";
 import { type Daily, Gaps, readingsOf } from "./gaps";
 import { ClosePeriod, dryRun, periodAround } from "./period";
-import { isStale } from "./stale";
 import { Unsettled, unsettledOf } from "./unsettled";
 
 interface Of {
@@ -38,22 +37,14 @@ async function usualMonth(of: Community): Promise<string> {
   return last?.day.slice(0, 7) ?? addMonths(todayIn(of).slice(0, 7), -1);
 }
 
-/** Of the template `solar`. */
-async function billingOf({ of, month }: Of) {
-  const [closed] = await rowsOf<{ first: Date }>(of, "closed", [`${month}-01`]);
-  const stale = closed !== undefined && (await isStale(of, month));
-  return { closed, stale };
-}
-
 async function stateOf({ of, month }: Of) {
   const isManager = visit().party === of.organiser;
-  const [readings, billing, around, unsettled] = await Promise.all([
+  const [readings, around, unsettled] = await Promise.all([
     readingsOf(of, month),
-    isManager && !of.isSeller ? billingOf({ of, month }) : undefined,
-    isManager && of.isSeller ? periodAround(of, month) : undefined,
+    isManager ? periodAround(of, month) : undefined,
     unsettledOf(of),
   ]);
-  return { ...readings, billing, around, unsettled, isManager };
+  return { ...readings, around, unsettled, isManager };
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
@@ -78,13 +69,13 @@ export function Energy({ state: { month, daily, unsettled } }: { state: State })
   );
 }
 
-export function Money({ of, bills, note }: { of: Community; bills: Bill[]; note: string }) {
+export function Money({ bills, note }: { bills: Bill[]; note: string }) {
   const sum = (side: "bought" | "sold") =>
     bills.flatMap((bill) => bill[side]).reduce((cents, one) => cents + one.gross_cents, 0);
   return (
     <>
       <Figure label={t("community.period.invoiced")} value={euros(sum("bought"))} note={note} />
-      {of.isSeller && sum("sold") !== 0 && (
+      {sum("sold") !== 0 && (
         <Figure label={t("community.period.credited")} value={euros(sum("sold"))} note={note} />
       )}
     </>
@@ -140,38 +131,6 @@ function LettersToPost({ of }: { of: Community }) {
   ) : null;
 }
 
-export function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
-  const { closed, stale } = state.billing as NonNullable<State["billing"]>;
-  const over = month < todayIn(of).slice(0, 7);
-  const since = closed && { time: format.time(closed.first) };
-  return (
-    <Card title={t("community.closing")}>
-      <p>{since ? t("community.closed", since) : t(over ? "community.open" : "community.early")}</p>
-      {closed && stale && (
-        <Notice tone="warn">
-          <p>{t("community.stale")}</p>
-        </Notice>
-      )}
-      {over && (
-        <Fold title={t(closed ? "community.close.again" : "community.close")}>
-          {state.missing > 0 && (
-            <Notice tone="warn">
-              <p>{t("community.close.gaps")}</p>
-            </Notice>
-          )}
-          <Form
-            contract={of.name}
-            event="close"
-            name={month}
-            fixed={{ period: `${month}-01` }}
-            onDone={onDone}
-          />
-        </Fold>
-      )}
-    </Card>
-  );
-}
-
 function Afterwards({ of, month }: Of) {
   type Reminder = { who: string; day: string; overdue: Amount; pay_by: string };
   const fixed = { period: `${month}-01` };
@@ -197,11 +156,9 @@ function Afterwards({ of, month }: Of) {
               <p>{t("community.remind.help")}</p>
               <Form {...form} event="remind" />
             </Fold>
-            {of.isSeller && (
-              <p>
-                <a href={href("community", of.name, "books")}>{t("community.books.link")}</a>
-              </p>
-            )}
+            <p>
+              <a href={href("community", of.name, "books")}>{t("community.books.link")}</a>
+            </p>
             {last.length > 0 && (
               <Table
                 caption={t("community.reminders")}
@@ -226,19 +183,18 @@ function Afterwards({ of, month }: Of) {
 }
 
 function Managed({ of, month, state, onChange }: Of & { state: State; onChange(): void }) {
-  const { around, billing, daily, missing } = state;
+  const { around, daily, missing } = state;
   const [chosen, setChosen] = useState<string>();
-  const isClosed = around?.isClosed ?? billing?.closed !== undefined;
+  const isClosed = !!around?.isClosed;
   const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
   const isBillable = daily.length > 0 || isClosed;
   const months = monthsOfPeriod(period);
   const isSettled = !state.unsettled.some(({ day }) => months.includes(day.slice(0, 7)));
   const trial = useLoad(
-    async () => (around && isBillable && isSettled ? dryRun(of, period) : undefined),
+    async () => (isBillable && isSettled ? dryRun(of, period) : undefined),
     [period, state],
   );
-  const hasDrafts =
-    !!around && isBillable && isSettled && (!isClosed || !!trial.value?.report?.documents);
+  const hasDrafts = isBillable && isSettled && (!isClosed || !!trial.value?.report?.documents);
   const billed = { of, period, isClosed, hasDrafts };
   const listed = useBills(billed, state);
   const bills = listed.value?.bills ?? [];
@@ -252,9 +208,7 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
       {isBillable && (
         <Totals>
           <Energy state={state} />
-          {bills.length > 0 && (
-            <Money of={of} bills={bills} note={note.filter(Boolean).join(", ")} />
-          )}
+          {bills.length > 0 && <Money bills={bills} note={note.filter(Boolean).join(", ")} />}
         </Totals>
       )}
       <Checklist {...{ of, month, period, isClosed, isComplete }}>
@@ -269,14 +223,13 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
       </Checklist>
       <Unsettled asCard of={of} onDone={onChange} />
       <Incomplete state={state} />
-      {isBillable && around && !isFinal && !(isClosed && trial.state === "loading") && (
+      {isBillable && !isFinal && !(isClosed && trial.state === "loading") && (
         <ClosePeriod
           {...{ month, period, isClosed, isSettled, trial }}
           onPeriod={setChosen}
           onChange={onChange}
         />
       )}
-      {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}
       <div key={state}>
         {(isClosed || hasDrafts) && <Bills key={period} {...billed} listed={listed} />}
       </div>
@@ -311,7 +264,7 @@ function OneMonth({ of, month }: Of) {
           )
         }
       </Loaded>
-      {of.hasKeys && <Coefficients of={of} month={month} />}
+      <Coefficients of={of} month={month} />
     </>
   );
 }

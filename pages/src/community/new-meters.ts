@@ -16,7 +16,7 @@ export type MeterRow = { meter: string; price: string; since?: string };
 
 export const memberPrefix = ({ name }: Community): string => `${name}.m`;
 
-/** A meter for each direction; the first release's contract knows no first day. */
+/** A meter for each direction. */
 export function meterFields(of: Community, schema: SchemaReply): Shape[] {
   const args = schema.events.find(({ name }) => name === "admit")?.arguments ?? [];
   const declared = (name: string, changes: Partial<Pick<Shape, "label" | "hint" | "optional">>) =>
@@ -103,7 +103,7 @@ export async function meterRequests(
     const isTyped = ({ price, since }: MeterRow) =>
       Number.parseFloat(price || "-1") === Number.parseFloat(args.price ?? "-1") &&
       (args.since === undefined || args.since === since);
-    insist((args.owner ?? args.meter) === party && rows.some(isTyped), `admit ${args.meter}`);
+    insist(args.owner === party && rows.some(isTyped), `admit ${args.meter}`);
   }
   return requests;
 }

@@ -1,4 +1,4 @@
-/** Closing a month, quarter or year of a community that sells: a dry run, then an event a party. */
+/** Closing a month, quarter or year: a dry run, then an event a party. */
 
 import type { Values } from "../forms/draft";
 import { prepareUnsigned, trialOf } from "../forms/trial";

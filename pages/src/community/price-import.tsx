@@ -2,9 +2,8 @@
 
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
-import { stored } from "../directory/list";
 import { filesOf, type Job, runJob } from "../jobs/job";
-import { useList } from "../jobs/parts";
+import { usePoints } from "../jobs/parts";
 import { type Options, type Question, suggested } from "../jobs/questions";
 import { type Found, hasFailed, JobScreen, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
@@ -108,10 +107,9 @@ function Preview({ of, job, signing, isDone }: Shown<PricesJob> & { of: Communit
 
 /** A stored list is left out: it need not have meters, and those that it admitted need no mapping. */
 function readPrices(of: Community, files: File[], points: File | undefined, options: Options) {
-  const mapping = points && !stored.has(points) ? points : undefined;
   return runJob<Report, TermArgs & Schedule>(
     { name: "import-prices", actions: ACTIONS, of, as: visit() },
-    { options, files: [...filesOf("prices", files), ...filesOf("points", [mapping])] },
+    { options, files: [...filesOf("prices", files), ...filesOf("points", [points])] },
   );
 }
 
@@ -129,7 +127,7 @@ function questionsOf(of: Community, { findings }: Found<PricesJob>): Question[] 
 
 export function PriceImport({ of }: { of: Community }) {
   const [files, setFiles] = useState<File[]>([]);
-  const [points] = useList(`${of.name} points`);
+  const points = usePoints(of.name);
   const [range, setRange] = useState({ from: "", through: "" });
   const [asked, setAsked] = useState<{ files: File[]; range: typeof range }>();
   async function run(): Promise<void> {

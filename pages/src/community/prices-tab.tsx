@@ -17,7 +17,7 @@ import { TERMS, termEntries, termsOf } from "./prices";
 import { ScheduleDay, type ScheduleMonth } from "./schedule-day";
 import { rowAction, termAction } from "./terms";
 
-/** Each term that this version of the contract has, with the event that changes it, if any. */
+/** Each term that the contract has, with the event that changes it, if any. */
 async function recordsOf(of: Community) {
   const { schema, terms } = await termsOf(of, nextFirstIn(of));
   const known = Object.entries(TERMS).filter(([, term]) => term in terms);
@@ -136,7 +136,6 @@ function Pairs({ of, rows }: { of: Community; rows: PriceRow[] }) {
 
 /** Beside the community's name. */
 export function PriceActions({ of }: { of: Community }) {
-  if (!of.hasKeys) return null;
   return (
     <a class="button" href={href("community", of.name, "prices", "import")}>
       {t("community.prices.import")}
@@ -146,22 +145,15 @@ export function PriceActions({ of }: { of: Community }) {
 
 export function Prices({ of, imports }: { of: Community; imports: boolean }) {
   const records = useLive(() => recordsOf(of), [of.name]);
-  const pairs = useLive(
-    async () => (of.hasKeys ? rowsOf<PriceRow>(of, "pair_price") : []),
-    [of.name],
-  );
-  const terms = (
-    <Card>
-      <Loaded load={records}>{(all) => <Terms of={of} records={all} />}</Loaded>
-    </Card>
-  );
-  if (!of.hasKeys) return terms;
+  const pairs = useLive(() => rowsOf<PriceRow>(of, "pair_price"), [of.name]);
   return (
     <>
       {imports && <PriceImport of={of} />}
       <Columns>
         <div>
-          {terms}
+          <Card>
+            <Loaded load={records}>{(all) => <Terms of={of} records={all} />}</Loaded>
+          </Card>
           <Card title={t("community.pairs")}>
             <Loaded load={pairs}>{(rows) => <Pairs of={of} rows={rows} />}</Loaded>
           </Card>

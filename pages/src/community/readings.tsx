@@ -1,10 +1,10 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
 
 import { useMemo, useState } from "preact/hooks";
-import { stored } from "../directory/list";
+import { hasStoredList } from "../directory/list";
 import { filesOf, runJob } from "../jobs/job";
 import { layoutFor } from "../jobs/mapping";
-import { Fold, hasMeterNumbers, Lines, ListField, useList } from "../jobs/parts";
+import { Fold, hasMeterNumbers, Lines, PointsField, usePoints } from "../jobs/parts";
 import {
   Ask,
   meterFileQuestions,
@@ -63,22 +63,18 @@ async function readFiles(
   files: File[],
   points?: File,
 ): Promise<ReadingsJob> {
-  const job: ReadingsJob = await runJob(
-    { name: "import-readings", actions: READING_ACTIONS, of, as: visit() },
-    {
-      options: { ...options, stored: points && stored.has(points) ? "true" : "" },
-      files: [...filesOf("meter", files), ...filesOf("points", [points])],
-    },
-  );
-  if (
-    !points ||
-    !stored.has(points) ||
-    job.report ||
-    !job.findings.some(({ file }) => file?.startsWith(STORED_LISTS))
-  )
-    return job;
+  const read = (stored: boolean): Promise<ReadingsJob> =>
+    runJob(
+      { name: "import-readings", actions: READING_ACTIONS, of, as: visit() },
+      {
+        options: { ...options, stored: stored ? "true" : "" },
+        files: [...filesOf("meter", files), ...filesOf("points", [points])],
+      },
+    );
+  const job = await read(!points && (await hasStoredList(of.name)));
+  if (job.report || !job.findings.some(({ file }) => file?.startsWith(STORED_LISTS))) return job;
   // A stored list need not have meters, if the files name the members themselves.
-  const without = await readFiles(of, options, files);
+  const without = await read(false);
   return suggests(without.findings, "points")
     ? { ...without, findings: [...job.findings, ...without.findings] }
     : without;
@@ -154,13 +150,13 @@ function Check(props: {
     const shares = { ...questionAbout("shares", "operator"), isOffer: true };
     return [
       ...(isFaulty(job) ? meterFileQuestions(job.findings, job.report?.missing) : []),
-      ...(of.isSeller && hasOwnShares ? [shares] : []),
+      ...(hasOwnShares ? [shares] : []),
     ];
   }
   const linesOf = ({ findings }: ReadingsJob) => withNames(of, findings);
   const whenFaulty = ({ findings, report }: ReadingsJob) => (
     <>
-      {!points && suggests(findings, "points") && (
+      {!points && !hasMeterNumbers(of.name) && suggests(findings, "points") && (
         <Notice tone="info">{t("community.points.wanted")}</Notice>
       )}
       {report && <Preview of={of} report={report} />}
@@ -210,9 +206,9 @@ export function Readings({ of }: { of: Community }) {
     setDrops(drops + 1);
   }
   const shareNames = Object.values(separate).flatMap((some) => some.map(({ name }) => name));
-  const [points] = useList(`${of.name} points`);
+  const points = usePoints(of.name);
   // A stored list of people need not have meters.
-  const [asksForPoints] = useState(!(points && stored.has(points) && hasMeterNumbers(of.name)));
+  const [asksForPoints] = useState(!!points || !hasMeterNumbers(of.name));
   if (visit().party !== of.grid) {
     return (
       <Card title={t("community.import.title")}>
@@ -232,50 +228,36 @@ export function Readings({ of }: { of: Community }) {
         />
         {asksForPoints && (
           <Fold
-            title={
-              points && !stored.has(points)
-                ? `${t("community.points")}: ${points.name}`
-                : t("community.points.if")
-            }
+            title={points ? `${t("community.points")}: ${points.name}` : t("community.points.if")}
           >
-            <ListField
-              name={`${of.name} points`}
-              label={t("community.points")}
-              hint={t("community.points.hint")}
-            />
+            <PointsField contract={of.name} />
           </Fold>
         )}
-        {of.isSeller && (
-          <Fold
-            title={t(
-              shareNames.length > 0 ? "community.share_files.chosen" : "community.share_files",
-              { count: shareNames.length },
-            )}
-          >
-            {SHARE_FILES.map((option) => (
-              <Files
-                key={`${option} ${drops}`}
-                multiple
-                label={t(`community.share_files.${option}`)}
-                hint={t(`community.share_files.${option}.hint`)}
-                onFiles={(some) => setSeparate({ ...separate, [option]: some })}
-              />
-            ))}
-            {shareNames.length > 0 && (
-              <p class="community-key hint">
-                {t("community.list.taken", { name: shareNames.join(", ") })}
-                <button type="button" onClick={dropShareFiles}>
-                  {t("community.share_files.drop")}
-                </button>
-              </p>
-            )}
-            <Ask
-              question={questionOf("consumption")}
-              value={consumption}
-              onValue={setConsumption}
+        <Fold
+          title={t(
+            shareNames.length > 0 ? "community.share_files.chosen" : "community.share_files",
+            { count: shareNames.length },
+          )}
+        >
+          {SHARE_FILES.map((option) => (
+            <Files
+              key={`${option} ${drops}`}
+              multiple
+              label={t(`community.share_files.${option}`)}
+              hint={t(`community.share_files.${option}.hint`)}
+              onFiles={(some) => setSeparate({ ...separate, [option]: some })}
             />
-          </Fold>
-        )}
+          ))}
+          {shareNames.length > 0 && (
+            <p class="community-key hint">
+              {t("community.list.taken", { name: shareNames.join(", ") })}
+              <button type="button" onClick={dropShareFiles}>
+                {t("community.share_files.drop")}
+              </button>
+            </p>
+          )}
+          <Ask question={questionOf("consumption")} value={consumption} onValue={setConsumption} />
+        </Fold>
       </Card>
       {metered.length > 0 && (
         <Card title={t("community.preview")}>

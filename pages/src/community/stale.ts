@@ -6,7 +6,6 @@
  * remembers how far it has read them; one that remembers nothing comes to the same result.
  */
 import type { Entry } from "concordat";
-import { written } from "../forms/told";
 import { periodOf } from "../my/periods";
 import { cached, current } from "../shell/cache";
 import { NotManager } from "../shell/desk";
@@ -16,7 +15,7 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { type Community, NEVER } from "./contract";
-import { closedPeriods, dryRun, tryEvent } from "./period";
+import { closedPeriods, dryRun } from "./period";
 
 const CLOSINGS = ["close", "close_part", "close_sale"];
 /** They concern the month of their legal date. */
@@ -55,9 +54,8 @@ const remember = (of: Community, progress: Progress) =>
 /** Without effects, so that they enter no access log. */
 async function recordsOf(of: Community, from: number) {
   const { events } = await visit().ledger.schema(of.name);
-  function read(wanted: string[], requests: boolean, most?: number): Promise<Entry[]> | Entry[] {
+  function read(wanted: string[], requests: boolean, most?: number): Promise<Entry[]> {
     const actions = wanted.filter((action) => events.some(({ name }) => name === action));
-    if (actions.length === 0) return [];
     const filter = { contract: of.name, actions, ends: "accepted", fromPosition: from } as const;
     const how = { requests, effects: false, follow: false, skipPruned: true };
     return gather(visit().ledger.watch({ ...filter, ...how }), most);
@@ -108,10 +106,8 @@ async function readOn(of: Community): Promise<Progress> {
 }
 
 /** Whether closing the period again would issue a document. */
-export async function isStale(of: Community, period: string): Promise<boolean> {
-  if (of.isSeller) return !!(await dryRun(of, period))?.report?.documents;
-  const told = await tryEvent(of, "close", { period: `${period}-01` });
-  return told !== undefined && written(told, "document").length > 0;
+async function isStale(of: Community, period: string): Promise<boolean> {
+  return !!(await dryRun(of, period))?.report?.documents;
 }
 
 /** Periods with unsettled days cannot be tried yet. A closed period `also` is tried in any case. */

@@ -1,4 +1,5 @@
 /** The open steps of an energy community. The home page and the month's checklist both show them. */
+
 import { Amount } from "concordat";
 import { written } from "../forms/told";
 import { groupsOf } from "../letters/due";
@@ -7,7 +8,9 @@ import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
+import { serviceName } from "../shell/presentation";
 import type { Task } from "../shell/task";
+import { upgradeFor } from "../shell/up-to-date";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { addMonths, todayIn } from "./calendar";
@@ -56,7 +59,6 @@ async function nextPeriod(of: Community): Promise<string> {
 
 /** A grid operator that has shared out the month before needs this month's coefficients too. */
 async function needsCoefficients(of: Community, month: string): Promise<boolean> {
-  if (!of.hasKeys) return false;
   const upTo = { descending: true, before: `${addMonths(month, 1)}-01` };
   const last = await firstRow<{ day: string }>(of, "allocated", upTo);
   return last?.day.startsWith(addMonths(month, -1)) ?? false;
@@ -171,6 +173,7 @@ export function openSteps(of: Community, shown?: string): Promise<Step[]>[] {
 
 /** Those that come before a direct debit. */
 export async function unbilledSteps(of: Community): Promise<Step[]> {
+  if (await upgradeFor({ contract: of.name })) return [];
   const parts = await Promise.all([billingSteps(of, undefined), letterSteps(of)]);
   return parts.flat().filter(({ name }) => ["settle", "again", "write"].includes(name));
 }
@@ -193,7 +196,14 @@ export async function communityTasks(): Promise<Promise<Task[]>[]> {
   const all = (await communitiesOf(visit())).filter(({ organiser }) => organiser === visit().party);
   const named = (of: Community, task: Task) =>
     all.length > 1 ? { ...task, subject: `${task.subject} · ${of.name}` } : task;
-  return all.flatMap((of) =>
-    openSteps(of).map(async (part) => (await part).map((step) => named(of, taskOf(of, step)))),
-  );
+  async function partsOf(of: Community): Promise<Promise<Task[]>[]> {
+    if (await upgradeFor({ contract: of.name })) {
+      const task = { href: href("community", of.name), title: t("upgrade.task") };
+      return [Promise.resolve([{ ...task, subject: serviceName(of.name) }])];
+    }
+    return openSteps(of).map(async (part) =>
+      (await part).map((step) => named(of, taskOf(of, step))),
+    );
+  }
+  return (await Promise.all(all.map(partsOf))).flat();
 }

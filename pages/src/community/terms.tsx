@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
 import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
-import { NeedsUpgrade, withName } from "../jobs/parts";
+import { withName } from "../jobs/parts";
 import { Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { isWord, t } from "../shell/words";
@@ -64,7 +64,7 @@ function TermForm({ of, help, options: readOptions, ...form }: Term & { name: st
   function finish({ accepted }: Done, args: Values): void {
     if (accepted) setRecorded(args);
   }
-  const setsValue = of.isSeller && event !== "admit";
+  const setsValue = event !== "admit";
   const tell = ({ end, args }: Told) =>
     end === "accepted" &&
     setsValue &&
@@ -74,9 +74,6 @@ function TermForm({ of, help, options: readOptions, ...form }: Term & { name: st
   return (
     <>
       {(help || isWord(ownHelp)) && <p>{help ?? (isWord(ownHelp) && t(ownHelp))}</p>}
-      {event === "set_prices" && !of.hasAdjustments && (
-        <NeedsUpgrade what={t("community.upgrade.prices")} />
-      )}
       <Loaded load={choices}>
         {(more) => (
           <Form

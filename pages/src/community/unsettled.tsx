@@ -15,8 +15,8 @@ import type { PriceRow } from "./price-text";
 
 type Day = { day: string; stage: Stage };
 
-export async function unsettledOf(of: Community): Promise<Day[]> {
-  return of.hasKeys ? rowsOf<Day>(of, "unsettled") : [];
+export function unsettledOf(of: Community): Promise<Day[]> {
+  return rowsOf<Day>(of, "unsettled");
 }
 
 /** Only the organiser reads which schedules the prices follow. */

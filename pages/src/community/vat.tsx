@@ -1,7 +1,6 @@
 /** The VAT totals of a range of days, and recording the return. */
 import { Amount } from "concordat";
 import { Form } from "../forms/form";
-import { NeedsUpgrade } from "../jobs/parts";
 import { euros } from "../my/euros";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
@@ -71,11 +70,7 @@ function Return(props: { of: Community; months: string[]; cents: number }) {
     <>
       {sentences(declared.filter((one) => !isInRange(one)))}
       <p>{t("community.vat.record.help")}</p>
-      {of.hasAdjustments ? (
-        <p>{t("community.vat.refund.help")}</p>
-      ) : (
-        <NeedsUpgrade what={t("community.upgrade.vat")} />
-      )}
+      <p>{t("community.vat.refund.help")}</p>
       <Form
         contract={of.name}
         event="pay_vat"

@@ -2,7 +2,6 @@
 import { type Proposal, Proposals } from "concordat/proto/proposals";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
 import { isOpen } from "./motion";
 import { ruleSentences } from "./sentences";
 
@@ -19,11 +18,10 @@ function Sentences({ all }: { all: string[] }) {
 
 export function Rule({ proposal }: { proposal: Proposal }) {
   if (!isOpen(proposal)) return null;
-  const stated = ruleSentences(proposal.rule, proposal.waiting);
-  return <Sentences all={stated.length > 0 ? stated : [t("council.rule.unstated")]} />;
+  return <Sentences all={ruleSentences(proposal.rule, proposal.waiting)} />;
 }
 
-/** Of a contract that is yet to be proposed. An older node or gateway gives no answer. */
+/** Of a contract that is yet to be proposed. */
 export function DeploymentRule() {
   const ask = () => visit().ledger.call(Proposals.method.list, { draftAction: "contract_deploy" });
   return <Sentences all={ruleSentences(useLoad(ask, []).value?.draftRule)} />;

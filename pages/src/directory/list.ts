@@ -6,9 +6,6 @@ import { t, UserError } from "../shell/words";
 
 export { hasDirectory } from "../shell/names";
 
-/** Files that stand for the list that this gateway has stored. */
-export const stored = new WeakSet<File>();
-
 export async function hasStoredList(contract: string): Promise<boolean> {
   return (await listsOf(contract)).owners.includes(visit().party);
 }

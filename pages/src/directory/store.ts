@@ -92,7 +92,7 @@ async function runStore(upload: Upload, more: Record<string, string>) {
 export async function previewList(upload: Upload): Promise<Checked> {
   const { contract } = upload;
   const { exit, output, findings } = await runStore(upload, {
-    check: "true",
+    "dry-run": "true",
     "revert-account": "true",
   });
   if (exit !== 0) return { findings, preview: undefined };

@@ -5,8 +5,7 @@ import { cache, current, noteChange } from "../shell/cache";
 import { desk } from "../shell/desk";
 import { ledgerSize, ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
-import { FROM_LISTS, listsOf } from "../shell/names";
-import { headerParties } from "../shell/roles";
+import { FROM_LISTS } from "../shell/names";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 
@@ -55,19 +54,10 @@ const DIRECTORY = "registry.directory";
 const nameOf = ({ contract }: SchemaReply) => contract?.name ?? "";
 const bankOrderOf = ({ events }: SchemaReply) => events.find(({ name }) => name === "bank_order");
 
-/** Has a job take names, addresses and mandates from the issuer's stored list, if there is one. */
-export async function issuerOption(schema: SchemaReply): Promise<Record<string, string>> {
-  const [roles, { owners }] = await Promise.all([headerParties(schema), listsOf(nameOf(schema))]);
-  const [orderer] = bankOrderOf(schema)?.signers?.parties ?? [];
-  const issuers = roles.organiser ? [roles.organiser] : [roles.office, orderer];
-  const issuer = issuers.find((one) => one && owners.includes(one));
-  return issuer ? { "list-of": issuer } : {};
-}
-
 /** Undefined if the command has no answer for this contract. */
 async function runJob(schema: SchemaReply, party: string): Promise<Dues[] | undefined> {
   const isOwn = party === visit().party;
-  const options = { contract: nameOf(schema), ...(isOwn ? await issuerOption(schema) : { party }) };
+  const options = { contract: nameOf(schema), ...(!isOwn && { party }) };
   const { exit, output } = await desk(isOwn ? "dues" : "dues-of", { options });
   if (exit !== 0) return undefined;
   const { cases, today }: { cases: Dues[]; today: string } = JSON.parse(output);

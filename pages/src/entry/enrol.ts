@@ -18,8 +18,7 @@ import {
   heldKeys,
   type KeyChange,
   keyToMakeRoom,
-  NoRegistrar,
-  recordPurposes,
+  NoPurpose,
   requireChangeable,
   signedBy,
 } from "./registry";
@@ -68,7 +67,8 @@ async function exchange(
     if ((await standing(signer)) === "unknown") throw error;
   });
   if (code.kind === "paper") return notePaper(code.signer);
-  await changeKeys(signer, { revoke: [code.signer.publicText] }); // if it has no purpose
+  // A sign-up that an earlier release has begun may have left the invitation valid.
+  await changeKeys(signer, { revoke: [code.signer.publicText] });
 }
 
 /** Completes what is left to do, and signs in. */
@@ -102,7 +102,7 @@ async function ownKeyOf(party: string): Promise<Own | undefined> {
 }
 
 /** `replaced`: a paper code revoked the oldest browser key; `direct`, `officer`: the code could add
- * none, for lack of room or of a registrar. */
+ * none, for lack of room or of a purpose. */
 export type Admission = Kind | "replaced" | "direct" | "officer";
 
 /** Before its public half, the name in the store of a passkey that signing out revokes. */
@@ -136,12 +136,12 @@ async function signUpWithBrowser(begun: Own, code: { kind: Kind; signer: WebCryp
     await goOn(begun, revoke);
     return revoke.length > 0 ? "replaced" : code.kind;
   } catch (error) {
-    const mayWait = code.kind === "once" && !(error instanceof NoRegistrar);
+    const mayWait = code.kind === "once" && !(error instanceof NoPurpose);
     if (!(error instanceof UserError) || mayWait) throw error;
     await forget(OWN + signer.publicText);
     if (code.kind === "paper") await notePaper(code.signer);
     await signIn({ signer: code.signer });
-    return error instanceof NoRegistrar ? "officer" : "direct";
+    return error instanceof NoPurpose ? "officer" : "direct";
   }
 }
 
@@ -222,17 +222,4 @@ export async function makePaper() {
   const position = await changeKeys(inUse, { add, revoke });
   await keep(`paper/${party}`, [...known.filter((key) => !revoke.includes(key)), add.text]);
   return { party, code, position };
-}
-
-/** Gives the keys that this browser knows their purposes, while a registrar is still there. */
-export async function upgradeKeys(): Promise<void> {
-  const { identity, party } = visit();
-  if (!("signer" in identity) || !site().desk.includes("key-add")) return;
-  const { signer, passkey } = identity;
-  const text = signer.publicText;
-  const papers = (await paperKeys(party)).map((key) => ({ text: key, purpose: "paper" }) as const);
-  const purpose = passkey ? "passkey" : (await recall<Own>(OWN + text)) && "browser";
-  if (purpose || papers.length > 0) {
-    await recordPurposes(signer, purpose ? [{ text, purpose }, ...papers] : papers);
-  }
 }

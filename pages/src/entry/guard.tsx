@@ -14,7 +14,6 @@ import {
 } from "../shell/visit";
 import { wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
-import { upgradeKeys } from "./enrol";
 import { leaveUnattended } from "./leave";
 
 const EVERY_MS = 5000;
@@ -67,7 +66,6 @@ function onVisit(): void {
   // The proxy has just let her in, and itself ends a session whose page was closed.
   if (site().staff) noteActivity();
   if (isIdle()) void look();
-  else upgradeKeys().catch(() => {}); // it is tried again at her next visit
 }
 
 export function guardVisits(): void {

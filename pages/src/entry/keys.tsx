@@ -25,7 +25,7 @@ import {
   heldKeys,
   isBrowserKey,
   KEYS_MAX,
-  NoRegistrar,
+  NoPurpose,
   requireChangeable,
 } from "./registry";
 
@@ -206,7 +206,7 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
   const [made, setMade] = useState<Awaited<ReturnType<typeof makeSheet>>>();
   const obstacle = useLoad(() => requireChangeable(signerInUse()), []).error;
   if (made) return <Sheet {...made} />;
-  if (obstacle instanceof NoRegistrar) return <Problem error={obstacle} />;
+  if (obstacle instanceof NoPurpose) return <Problem error={obstacle} />;
   const unknown = keys.filter(({ kind }) => kind === "other").length;
   const count = unknown + keys.filter(isOtherDevice).length;
   const isNextStep = !welcome || usesPasskey() || !offersPasskeys();

@@ -1,25 +1,18 @@
-/**
- * The keys of a party on the ledger. A key with a purpose signs their changes itself; for any other
- * key, the registrar at her institution's gateway does.
- */
+/** The keys of a party on the ledger. Only a key with a purpose can sign their changes. */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
-import { Ledger, Refused, Rejected, Unavailable, type WebCryptoSigner } from "concordat";
+import { Ledger, Refused, Rejected, type WebCryptoSigner } from "concordat";
 import { Persons } from "concordat/proto/persons";
-import { desk, JobNotOffered } from "../shell/desk";
 import { institutionName } from "../shell/institution-names";
 import { site } from "../shell/site";
-import { t, UserError, type Word } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import { type Device, isMarkedAsBrowser, thisDevice } from "./browser";
 
 export const KEYS_MAX = 16;
 /** An invitation needs two free places: one for its code, one for the browser. */
 export const SPARE_KEYS = 2;
-const PURPOSES_LEVEL = 4;
 
-const naming = (word: Word, id: string) => t(word, { institution: institutionName(id) });
-
-/** The key in use has no purpose, and her institution runs no registrar. */
-export class NoRegistrar extends UserError {}
+/** The key in use has no purpose, so she needs a new invitation to change keys. */
+export class NoPurpose extends UserError {}
 
 export type Purpose = "invitation" | "browser" | "passkey" | "paper";
 
@@ -36,12 +29,12 @@ export interface HeldKey {
 interface NewKey {
   text: string;
   purpose: Purpose;
-  /** It expires after so long, if the ledger records expiry. */
+  /** It expires after so long. */
   seconds?: number | undefined;
 }
 
 interface Attributes {
-  purpose?: Purpose;
+  purpose: Purpose;
   label?: Device;
   /** Unix seconds. */
   expires?: bigint;
@@ -78,13 +71,12 @@ export async function signedBy<T>(signer: WebCryptoSigner, work: (ledger: Ledger
   return work(ledger).finally(() => ledger.close());
 }
 
-/** The arguments that describe a new key. Empty below feature level 4. */
+/** The arguments that describe a new key. */
 export async function attributesOf(
   ledger: Ledger,
   { purpose, seconds }: Omit<NewKey, "text">,
 ): Promise<Attributes> {
-  const { level, clockNs } = await ledger.status();
-  if (level < PURPOSES_LEVEL) return {};
+  const { clockNs } = await ledger.status();
   const label = purpose === "browser" || purpose === "passkey" ? thisDevice() : undefined;
   const expires = seconds && clockNs / 1_000_000_000n + BigInt(seconds);
   return { purpose, ...(label && { label }), ...(expires && { expires }) };
@@ -104,74 +96,29 @@ async function signChange(ledger: Ledger, { add, revoke = [] }: KeyChange): Prom
   return BigInt(done.position);
 }
 
-/** Gives the position of the record, unless an attempt whose answer was lost has made it. */
-async function askRegistrar(ledger: Ledger, signer: WebCryptoSigner, key: string, added?: NewKey) {
-  const { institution } = await heldKeys(ledger, signer.party);
-  const home = site().profile.nodes.filter((node) => node.institution === institution);
-  if (home.length === 0) throw new NoRegistrar(naming("keys.officer", institution));
-  const { expires, ...words }: Attributes = added ? await attributesOf(ledger, added) : {};
-  const time = expires && new Date(Number(expires) * 1000).toISOString();
-  const options = { key, ...words, ...(time && { expires: time }) };
-  const where = { ledger, signer, nodes: home.map(({ name }) => name) };
-  const work = await desk(added ? "key-add" : "key-revoke", { options }, where).catch((cause) => {
-    if (cause instanceof JobNotOffered) throw new NoRegistrar(naming("keys.officer", institution));
-    if (!(cause instanceof Unavailable)) throw cause;
-    throw new UserError(naming("keys.away", institution), { cause });
-  });
-  if (work.exit === 0) return BigInt(JSON.parse(work.output).outcomes[0].position);
-  if ((await heldKeys(ledger, signer.party)).has(key) === Boolean(added)) return undefined;
-  throw new UserError(naming("keys.refused", institution), { cause: work.messages || work.output });
+function requirePurpose(held: Awaited<ReturnType<typeof heldKeys>>, signer: WebCryptoSigner): void {
+  if (held.keys.some(({ text, purpose }) => text === signer.publicText && purpose)) return;
+  throw new NoPurpose(t("keys.officer", { institution: institutionName(held.institution) }));
 }
 
-/** One key at a time. It adds before it revokes, so that an interruption leaves her a key. */
-async function changeByRegistrar(ledger: Ledger, signer: WebCryptoSigner, change: KeyChange) {
-  const { add, revoke = [] } = change;
-  let position = add && (await askRegistrar(ledger, signer, add.text, add));
-  const ownLast = revoke.toSorted(
-    (a, b) => +(a === signer.publicText) - +(b === signer.publicText),
-  );
-  for (const key of ownLast) {
-    const revoked = await askRegistrar(ledger, signer, key);
-    position ??= revoked;
-  }
-  return position;
-}
-
-/** Throws NoRegistrar if it is certain that this key can change no keys. */
+/** Throws NoPurpose if this key can change no keys. */
 export async function requireChangeable(signer: WebCryptoSigner): Promise<void> {
-  const { institution, keys } = await signedBy(signer, (ledger) => heldKeys(ledger, signer.party));
-  const signs = keys.some(({ text, purpose }) => text === signer.publicText && purpose);
-  const [here, ...others] = site().profile.nodes.map((node) => node.institution === institution);
-  if (!signs && !others.includes(true) && !(here && site().desk.includes("key-add"))) {
-    throw new NoRegistrar(naming("keys.officer", institution));
-  }
+  requirePurpose(await signedBy(signer, (ledger) => heldKeys(ledger, signer.party)), signer);
 }
 
 /** Does what is not done yet, and gives the position of a new record. */
 export function changeKeys(signer: WebCryptoSigner, wanted: KeyChange) {
   return signedBy(signer, async (ledger) => {
-    const { keys, has } = await heldKeys(ledger, signer.party);
+    const held = await heldKeys(ledger, signer.party);
+    const { keys, has } = held;
     const add = wanted.add && !has(wanted.add.text) ? wanted.add : undefined;
     const revoke = (wanted.revoke ?? []).filter(has);
     if (add === undefined && revoke.length === 0) return undefined;
-    const signs = keys.some(({ text, purpose }) => text === signer.publicText && purpose);
-    if (add && keys.length - (signs ? revoke.length : 0) >= KEYS_MAX) {
+    requirePurpose(held, signer);
+    if (add && keys.length - revoke.length >= KEYS_MAX) {
       throw new UserError(t("keys.full", { count: KEYS_MAX }));
     }
-    const change = { add, revoke };
-    return signs ? signChange(ledger, change) : changeByRegistrar(ledger, signer, change);
-  });
-}
-
-/** Has the registrar record the purposes of keys from before level 4, which then need it no more. */
-export function recordPurposes(signer: WebCryptoSigner, known: NewKey[]): Promise<void> {
-  return signedBy(signer, async (ledger) => {
-    if ((await ledger.status()).level < PURPOSES_LEVEL) return;
-    const { keys } = await heldKeys(ledger, signer.party);
-    for (const one of known) {
-      const lacks = keys.some(({ text, purpose }) => text === one.text && !purpose);
-      if (lacks) await askRegistrar(ledger, signer, one.text, one);
-    }
+    return signChange(ledger, { add, revoke });
   });
 }
 

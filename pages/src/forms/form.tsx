@@ -1,4 +1,5 @@
 /** A form for any event, by its contract's schema: fill in, review, sign once, learn the outcome. */
+import { UpToDate } from "../shell/up-to-date";
 import "./forms.css";
 import { BadArgument, type Done, type Signer } from "concordat";
 import type { SchemaEvent, SchemaReply } from "concordat/proto/contracts";
@@ -216,7 +217,7 @@ function Steps(props: Known) {
   );
 }
 
-export function Form(props: FormProps) {
+function EventForm(props: FormProps) {
   const { contract, event, legalDate } = props;
   const signer = props.signer ?? visit().signer;
   const load = useLoad(async () => {
@@ -233,5 +234,13 @@ export function Form(props: FormProps) {
     <div class="form">
       <Loaded load={load}>{(known) => <Steps {...props} {...known} signer={signer} />}</Loaded>
     </div>
+  );
+}
+
+export function Form(props: FormProps) {
+  return (
+    <UpToDate works={[{ contract: props.contract, event: props.event }]}>
+      <EventForm {...props} />
+    </UpToDate>
   );
 }

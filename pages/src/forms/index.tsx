@@ -26,7 +26,7 @@ const WITH_SCREENS = [
 /** A resident acts from a contract's own pages, which offer only what applies to her. */
 async function listedEvents(schema: SchemaReply): Promise<SchemaEvent[]> {
   const contract = schema.contract?.name ?? "";
-  // `concordat row forget` sends the events forget_TABLE, and `concordat retention run` sweep_TABLE.
+  // Only `concordat retention run` deletes rows.
   const events = schema.events.filter((one) => maySign(one) && !/^(forget|sweep)_/.test(one.name));
   const hasPages = viewFileOf(contract) || WITH_SCREENS.some((kind) => isKindOf(kind, contract));
   if (!hasPages || events.length === 0) return events;

@@ -25,7 +25,7 @@ export interface Invitation extends Person {
   /** The code's public key, once it may have reached the registrar. */
   key?: string;
   obstacle?: Obstacle;
-  /** The last whole day on which the code works, as YYYY-MM-DD. From feature level 4. */
+  /** The last whole day on which the code works, as YYYY-MM-DD. */
   lastDay?: string | undefined;
   /** Kept while its outcome is unknown, so that a retry registers the same code. */
   request?: Request;
@@ -95,9 +95,7 @@ async function register(one: Invitation, mode: Mailing["mode"], officer: Signer)
     one.code = code;
     const lifetime = { purpose: "invitation", seconds: (VALID_DAYS + 1) * DAY_S } as const;
     const attributes = await attributesOf(visit().ledger, lifetime);
-    if (attributes.expires) {
-      one.lastDay = new Date((Number(attributes.expires) - DAY_S) * 1000).toLocaleDateString("sv");
-    }
+    one.lastDay = new Date((Number(attributes.expires) - DAY_S) * 1000).toLocaleDateString("sv");
     const action = keys ? "key_add" : "party_add";
     one.request = await prepare(officer, action, party, signer.publicText, attributes);
   }

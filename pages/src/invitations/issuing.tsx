@@ -1,5 +1,6 @@
 /** The registrar or an officer signs a mailing, and its letters are saved. */
 
+import { UpToDate } from "../shell/up-to-date";
 import "./invitations.css";
 import { WebCryptoSigner } from "concordat";
 import { useEffect, useState } from "preact/hooks";
@@ -217,7 +218,7 @@ function ByOfficer({ mailing, due, onProgress }: Signing) {
 }
 
 /** The registrar invites whom it may, and an officer's key file the rest. */
-export function Issuing(props: Props) {
+function Signers(props: Props) {
   const { mailing, isPersonal } = props;
   const [, render] = useState({});
   const [shown] = useState(() => new AbortController());
@@ -241,5 +242,14 @@ export function Issuing(props: Props) {
       {needsOfficer && <ByOfficer {...signing} due={forOfficer} />}
       <Letters {...props} />
     </>
+  );
+}
+
+/** Keys can be revoked at any feature level. */
+export function Issuing(props: Props) {
+  return (
+    <UpToDate works={props.mailing.mode === "revoke" ? [] : [{}]}>
+      <Signers {...props} />
+    </UpToDate>
   );
 }

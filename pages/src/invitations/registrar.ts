@@ -42,9 +42,8 @@ export async function standingOf(contract: string, party: string): Promise<Stand
 
 export const prefixOf = (party: string) => party.replace(/[^.]*$/, "");
 
-/** That of the names which the visitor's list gives to newcomers. Undefined at an older gateway. */
-export async function ownPrefix(contract: string): Promise<string | undefined> {
-  if (!site().desk.includes("directory-propose")) return undefined;
+/** That of the names which the visitor's list gives to newcomers. */
+export async function ownPrefix(contract: string): Promise<string> {
   const work = await desk("directory-propose", { options: { contract } }, atThisGateway());
   if (work.exit !== 0) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   return prefixOf(JSON.parse(work.output).party);

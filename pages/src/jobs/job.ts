@@ -1,6 +1,5 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 
-import { stored } from "../directory/list";
 import { findPerson } from "../directory/person";
 import { REGISTRY } from "../directory/registry";
 import { confirmSigning } from "../entry/passkey";
@@ -54,13 +53,15 @@ export function filesOf(role: string, files: (File | undefined)[]) {
   return files.flatMap((file) => (file ? [{ role, file }] : []));
 }
 
-/** A stored list is not uploaded again: its signed version and the archive are at this gateway. */
-function runWithStoredList(name: string, { options, files = [] }: Order): Promise<Work> {
-  const isStored = (role: string, file: File) =>
-    ["people", "points"].includes(role) && stored.has(file);
-  const uploads = files.filter(({ role, file }) => !isStored(role, file));
-  const where = uploads.length < files.length ? atThisGateway() : {};
-  return desk(name, { options, files: uploads }, where);
+/** They read a stored list. Its signed version and the archive are only at this gateway. */
+const LIST_JOBS = [
+  ...["bills", "invoices", "invoice-list", "invoice-mail", "letters", "community-books"],
+  ...["bank-export", "bank-file", "bank-due", "bank-import", "bank-waiting", "community-keys"],
+];
+
+function runWithStoredList(name: string, order: Order): Promise<Work> {
+  const readsList = LIST_JOBS.includes(name) || order.options?.stored === "true";
+  return desk(name, order, readsList ? atThisGateway() : {});
 }
 
 /** A letter to somebody without a language is in her office's, whichever the clerk's screen has. */

@@ -3,14 +3,14 @@
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hasStoredList, stored } from "../directory/list";
+import { hasStoredList } from "../directory/list";
 import { currentPath, href } from "../shell/address";
 import { cache } from "../shell/cache";
 import { Files } from "../shell/controls";
 import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
-import { Loaded, useLoad, useUpdates } from "../shell/load";
+import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
 import { translate } from "../shell/messages";
 import { hasDirectory, hasNamesake, knownName } from "../shell/names";
 import { t } from "../shell/words";
@@ -37,14 +37,6 @@ export function Said(props: { tone: Tone; title: string; lines: Finding[] }) {
   );
 }
 
-export function NeedsUpgrade({ what }: { what: string }) {
-  return (
-    <Notice tone="info">
-      <p>{t("community.upgrade", { what })}</p>
-    </Notice>
-  );
-}
-
 /** A job's path to a stored list. Staff know that list by the title of its page. */
 const STORED_PATH = /\.lists\/[^\s/]+\/[^\s:]+\.(csv|xlsx)/g;
 
@@ -67,47 +59,38 @@ export function Lines({ lines }: { lines: Finding[] }) {
   );
 }
 
-/** In the cache: the stored list, or else the file that the manager has chosen in this visit. */
-const CHOSEN = "chosen list";
+/** In the cache: for each contract, the list of meters that she has chosen in this visit. */
+const POINTS = "chosen points";
+/** In the cache: the file that was last stored for each contract. */
+const STORED = "stored file";
 
-function choose(name: string, file: File | undefined): void {
-  cache.setQueryData([CHOSEN, name], file ?? null);
-}
-
-/** A member list also serves as the list of meters and of people. */
-function chooseForBoth(contract: string, file: File): void {
-  for (const role of ["points", "people"]) choose(`${contract} ${role}`, file);
+function choosePoints(contract: string, file: File | undefined): void {
+  cache.setQueryData([POINTS, contract], file ?? null);
 }
 
 function markStored(contract: string, file: File): void {
-  stored.add(file);
-  chooseForBoth(contract, file);
+  cache.setQueryData([STORED, contract], file);
+  choosePoints(contract, undefined);
 }
 
-/** A file that was only previewed never replaces the stored list. */
+/** Until a member list is stored, the one that was previewed names the meters. */
 export async function adoptMemberList(
   contract: string,
   file: File,
   people: { party: string; name: string }[],
 ): Promise<void> {
   for (const { party, name } of people) cache.setQueryData(["listed name", party], name);
-  if (!(await hasStoredList(contract))) chooseForBoth(contract, file);
+  if (!(await hasStoredList(contract))) choosePoints(contract, file);
 }
 
-// A list may have been stored there, and bank files must not use an earlier file.
+// A list may have been stored there, which then names the meters.
 addEventListener("hashchange", () => {
-  if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [CHOSEN] });
+  if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [POINTS] });
 });
 
-/** The stored list, which jobs read in place. Without one, the file that she has chosen. */
-export async function peopleListOf(contract: string): Promise<File | undefined> {
-  const isStored = await hasStoredList(contract);
-  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
-  const file = chosen();
-  if (isStored && !(file && stored.has(file)))
-    markStored(contract, new File([], `${contract}.csv`));
-  return chosen();
-}
+/** Without one, jobs take the meters of the stored list. */
+export const pointsOf = (contract: string): File | undefined =>
+  cache.getQueryData<File | null>([POINTS, contract]) ?? undefined;
 
 /** A meter's pseudonym extends that of its owner. */
 export const ownerOf = (party: string) => party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
@@ -119,7 +102,7 @@ export function memberNumberOf(party: string): string | undefined {
 
 /** Only the member list knows the number behind a meter's pseudonym. */
 export function adoptMeterNumbers(meters: { party: string; meter: string }[]): void {
-  // In the template `solar`, a member's meters share her name.
+  // A list may give one meter several numbers.
   const numbers = new Map<string, Set<string>>();
   for (const { party, meter } of meters) {
     numbers.set(party, (numbers.get(party) ?? new Set<string>()).add(meter));
@@ -168,16 +151,27 @@ export function MemberLink({ party, text }: { party: string; text?: string }) {
   );
 }
 
-export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
-  useUpdates(CHOSEN);
-  return [
-    cache.getQueryData<File | null>([CHOSEN, name]) ?? undefined,
-    (file) => choose(name, file),
-  ];
+export function usePoints(contract: string): File | undefined {
+  useUpdates(POINTS);
+  return pointsOf(contract);
 }
 
-export function ListField(props: { name: string; label: string; hint: string }) {
-  const [file, choose] = useList(props.name);
+/** The file that she has stored in this visit, after which a job has other results. */
+export const storedFileOf = (contract: string) => cache.getQueryData<File>([STORED, contract]);
+
+export function useStoredFile(contract: string): File | undefined {
+  useUpdates(STORED);
+  return storedFileOf(contract);
+}
+
+/** Whether the visitor has a stored list. It asks again once she stores one. */
+export function useStoredList(contract: string): Load<boolean> {
+  return useLoad(() => hasStoredList(contract), [contract, useStoredFile(contract)]);
+}
+
+export function PointsField({ contract }: { contract: string }) {
+  const file = usePoints(contract);
+  const choose = (one: File | undefined) => choosePoints(contract, one);
   const [round, setRound] = useState(0);
   const box = useRef<HTMLDivElement>(null);
   const earlier = useRef(file).current; // the field itself names only what was chosen in it
@@ -190,7 +184,12 @@ export function ListField(props: { name: string; label: string; hint: string }) 
   }
   return (
     <div ref={box}>
-      <Files key={round} label={props.label} hint={props.hint} onFiles={([one]) => choose(one)} />
+      <Files
+        key={round}
+        label={t("community.points")}
+        hint={t("community.points.hint")}
+        onFiles={([one]) => choose(one)}
+      />
       {file && (
         <p class="community-key hint">
           {file === earlier && t("community.list.taken", { name: file.name })}
@@ -207,9 +206,9 @@ export function ListField(props: { name: string; label: string; hint: string }) 
 export function Storage(props: { contract: string; file: File; atOnce?: boolean }) {
   const { contract, file } = props;
   const [accepted, setAccepted] = useState<File>();
-  useList(`${contract} people`);
+  const isStored = useStoredFile(contract) === file;
   if (!hasDirectory()) return null;
-  if (stored.has(file)) {
+  if (isStored) {
     return (
       <p class="hint">
         {t("community.list.stored")} <a href={href("directory")}>{t("community.list.update")}</a>
@@ -235,17 +234,20 @@ export function Storage(props: { contract: string; file: File; atOnce?: boolean 
   );
 }
 
-/** `name` is "CONTRACT people". */
-export function PeopleField({ name }: { name: string }) {
-  const [file] = useList(name);
-  const contract = name.replace(/ .*/, "");
-  const restoring = useLoad(() => peopleListOf(contract), [contract]);
-  if (!file && restoring.state !== "ready") return <Loaded load={restoring}>{() => null}</Loaded>;
+/** Letters and bank files take their details from the stored list. Asks for one if there is none. */
+export function MissingList({ contract }: { contract: string }) {
+  const [file, setFile] = useState<File>();
+  const list = useStoredList(contract);
+  if (list.state === "failed") return <Loaded load={list}>{() => null}</Loaded>;
+  if (list.value !== false) return null;
+  if (!hasDirectory()) return <Notice tone="warn">{t("directory.off")}</Notice>;
   return (
     <>
-      {!(file && stored.has(file)) && (
-        <ListField name={name} label={t("community.people")} hint={t("community.people.hint")} />
-      )}
+      <Files
+        label={t("community.people")}
+        hint={t("community.people.hint")}
+        onFiles={([one]) => setFile(one)}
+      />
       {file && <Storage contract={contract} file={file} />}
     </>
   );

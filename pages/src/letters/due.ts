@@ -25,10 +25,7 @@ interface Invoice {
   period: string;
   issued: string;
   months?: bigint;
-  /** The template `solar` has a serial number for each seller instead. */
-  number?: string;
-  seller?: string;
-  no?: bigint;
+  number: string;
 }
 
 export async function invoicesOf(
@@ -41,9 +38,9 @@ export async function invoicesOf(
   const rows = await Promise.all(
     tables.map((table) => rowsIn<Invoice>(schema, table, keys, options, most)),
   );
-  return rows.flat().map(({ period, months, issued, number, seller, no }) => ({
+  return rows.flat().map(({ period, months, issued, number }) => ({
     kind: "invoice",
-    name: `invoice-${number ?? `${seller}-${no}`}`,
+    name: `invoice-${number}`,
     day: issued,
     of: periodOf(period, Number(months ?? 1)),
   }));

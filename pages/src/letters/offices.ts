@@ -1,11 +1,10 @@
 /** The contracts under which the visitor issues documents. The menu needs only this file. */
-import { declaresTable } from "../my/shapes";
+import { declaresTable, isCommunity } from "../my/shapes";
 import { hasDirectory } from "../shell/names";
 import { maySign, type Office, offices } from "../view/offices";
 
 export function billsEnergy(office: Office): boolean {
-  const closes = maySign(office, "close") || maySign(office, "close_part");
-  return closes && ["document", "daily"].every((table) => declaresTable(office.schema, table));
+  return isCommunity(office.schema) && maySign(office, "close_part");
 }
 
 function issues(office: Office): boolean {

@@ -1,7 +1,7 @@
 /** The documents that are due but not in the archive, and writing them. */
 import { useState } from "preact/hooks";
-import { filesOf, runAndSeal } from "../jobs/job";
-import { PeopleField, Said, useList } from "../jobs/parts";
+import { runAndSeal } from "../jobs/job";
+import { MissingList, Said } from "../jobs/parts";
 import { noteChange } from "../shell/cache";
 import { Action } from "../shell/controls";
 import type { Finding } from "../shell/findings";
@@ -31,14 +31,12 @@ function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, st
   return selections.map((selection) => ["letters", { kind: `tax-${kind}`, selection }]);
 }
 
-type People = ReturnType<typeof useList>[0];
-
 /** Returns what the jobs have remarked. */
-export async function writeDue(contract: string, kind: Due["kind"], due: Due[], people?: People) {
+export async function writeDue(contract: string, kind: Due["kind"], due: Due[]) {
   const said = new Map<string, Finding>();
   for (const [job, chosen] of runsFor(kind, due)) {
     const options = { ...chosen, contract, lang: language() };
-    const work = await runAndSeal(job, { options, files: filesOf("people", [people]) });
+    const work = await runAndSeal(job, { options });
     for (const finding of work.findings) said.set(finding.text, finding);
   }
   noteChange();
@@ -46,11 +44,9 @@ export async function writeDue(contract: string, kind: Due["kind"], due: Due[], 
 }
 
 export function Unwritten({ post: { office, unwritten, to_correct } }: { post: Post }) {
-  const list = `${office.contract} people`;
-  const [people] = useList(list);
   const [findings, setFindings] = useState<Finding[]>([]);
   async function write(kind: Due["kind"], due: Due[]): Promise<void> {
-    setFindings(await writeDue(office.contract, kind, due, people));
+    setFindings(await writeDue(office.contract, kind, due));
   }
   if (unwritten.length + findings.length === 0) return null;
   return (
@@ -69,7 +65,7 @@ export function Unwritten({ post: { office, unwritten, to_correct } }: { post: P
           />
         ))}
       </div>
-      <PeopleField name={list} />
+      <MissingList contract={office.contract} />
       {findings.length > 0 && <Said tone="warn" title={t("letters.remarks")} lines={findings} />}
     </Card>
   );

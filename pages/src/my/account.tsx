@@ -11,7 +11,7 @@ import { Proved, Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { BILLED_FAMILIES } from "./dues";
+import { Archive } from "./archive";
 import { DuesCard } from "./dues-card";
 import {
   type Account,
@@ -19,22 +19,20 @@ import {
   accountLink,
   accountName,
   allAccounts,
-  documentTables,
   type Holdings,
   withBalances,
 } from "./holdings";
-import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
+import { clauseOf, type Line, linesOf, partOf, reasonOf } from "./lines";
 import { periodText } from "./periods";
 import { Screen } from "./screen";
-import { isSeller, nameOf } from "./shapes";
+import { isCommunity, nameOf } from "./shapes";
 import { Statement } from "./statement";
 import { noteOf } from "./transfers";
 
 const PAGE = 15;
 
 /** What she pays or gets from it is in the contract's dues. */
-export const isBilled = ({ schema, family }: Account) =>
-  documentTables(schema).length > 0 && BILLED_FAMILIES.includes(family);
+export const isBilled = ({ schema, family }: Account) => isCommunity(schema) && family === "wallet";
 
 export function Balance({ account, balance }: { account: Account; balance: Amount }) {
   const isDebt = balance.count < 0n;
@@ -157,8 +155,11 @@ export function Accounts(props: {
           <Balance account={account} balance={balance} />
           <Listing accounts={[account]} before={before} at={["account", accountId(account)]} />
         </Card>
-        {isSeller(account.schema) && site().desk.includes("statement") && (
+        {isCommunity(account.schema) && site().desk.includes("statement") && (
           <Statement key={nameOf(account.schema)} schema={account.schema} />
+        )}
+        {!isCommunity(account.schema) && (
+          <Archive key={nameOf(account.schema)} schema={account.schema} />
         )}
       </>
     );
@@ -179,25 +180,20 @@ export function Receipts({ held, before }: { held: Holdings; before: bigint | un
 }
 
 function BillParts({ line, month }: { line: Line; month: string }) {
-  const load = useLoad(() => salesOf(line), [line]);
   return (
     <>
-      <Loaded load={load}>
-        {(sales) => (
-          <Table
-            caption={reasonOf(line)}
-            rows={line.postings}
-            columns={[
-              { head: t("my.what"), cell: (posting) => partOf(posting, sales) },
-              {
-                head: t("my.amount"),
-                cell: ({ amount }) => format.amount(amount, { signed: true }),
-                figures: true,
-              },
-            ]}
-          />
-        )}
-      </Loaded>
+      <Table
+        caption={reasonOf(line)}
+        rows={line.postings}
+        columns={[
+          { head: t("my.what"), cell: partOf },
+          {
+            head: t("my.amount"),
+            cell: ({ amount }) => format.amount(amount, { signed: true }),
+            figures: true,
+          },
+        ]}
+      />
       <p>
         <a href={href("my", "bills", month, nameOf(line.account.schema))}>
           {t("my.bill.see", { month: periodText(month) })}
@@ -227,7 +223,7 @@ function Memo({ line }: { line: Line }) {
 }
 
 function LineCard({ line }: { line: Line }) {
-  const month = billedBy(line);
+  const month = line.period;
   const rules = [...new Set(line.postings.flatMap((one) => clauseOf(line, one) ?? []))];
   return (
     <Card>

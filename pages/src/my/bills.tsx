@@ -1,7 +1,6 @@
 /** Bills: the list from the ledger's rows, one bill as `concordat invoice write` makes it at the desk. */
 
 import type { SchemaReply } from "concordat/proto/contracts";
-import { issuerOption } from "../dues/answer";
 import { save } from "../shell/controls";
 import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
@@ -73,8 +72,7 @@ export function Bills({ held }: { held: Holdings }) {
 interface Document {
   kind: "invoice" | "credit_note" | "debit_note" | "correction";
   seller?: string | null;
-  payer?: string;
-  /** In place of `payer`, on the invoices that were issued in her name. */
+  /** On the invoices that were issued in her name. */
   buyer?: string;
   /** The number of the document that requests the amount. */
   settled_with?: string | null;
@@ -91,9 +89,7 @@ interface Document {
   due: string | null;
   net_cents: number;
   vat_cents: number;
-  /** Only with community.rules. */
   vat?: { vat_pct: string; net_cents: number; vat_cents: number }[];
-  earlier_cents: number;
   gross_cents: number;
   lines: BillLine[];
   undone: BillLine[];
@@ -127,25 +123,23 @@ async function billOf(schema: SchemaReply, month: string) {
     contract: nameOf(schema),
     month,
     lang: language(),
-    ...(await issuerOption(schema)),
   };
   const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {
     throw new UserError(t("my.bill.none"), { cause: work.messages });
   }
   const bill: Bill = JSON.parse(work.output);
-  return { schema, bill, files: filesOfBill(bill, month, work) };
+  return { schema, bill, files: filesOfBill(bill, work) };
 }
 
-/** A PDF for each document, or one web page with solar.rules. */
-function filesOfBill({ party, bought, sold, sales }: Bill, month: string, { files }: Work) {
+/** A PDF for each document. */
+function filesOfBill({ bought, sold, sales }: Bill, { files }: Work) {
   const wanted = [
     ...[...bought, ...sold].map(({ file, number }) => ({
       name: `${file}.pdf`,
       label: t("my.bill.pdf", { number: number ?? t("community.draft") }),
     })),
     ...(sales ? [{ name: `${sales.file}.pdf`, label: t("my.sales.pdf") }] : []),
-    { name: `${month}-${party}.html`, label: t("my.bill.save") },
   ];
   return wanted.flatMap(({ name, label }) =>
     files.filter((file) => file.name === name).map((file) => ({ ...file, label })),
@@ -159,7 +153,7 @@ function vatLabel(rate: string, base: number): string {
   return t("my.sales.vat", { rate: percent(rate), base: euros(base) });
 }
 
-/** By rate where the command gives that, and else in one amount. */
+/** By rate, or in one amount if no rate has any. */
 function vatRows(document: Document): [string, number][] {
   const rates = (document.vat ?? []).filter((one) => one.net_cents !== 0 || one.vat_cents !== 0);
   if (rates.length > 0) {
@@ -174,7 +168,7 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const { document, sold } = props;
   const { kind, number, issued, due, lines, undone } = document;
   const shown = useNames(props.contract);
-  const other = sold ? (document.payer ?? document.buyer) : document.seller;
+  const other = sold ? document.buyer : document.seller;
   const name = sold && !other ? selfBilledKind(document.cites) : t(`my.bill.${kind}`);
   const title = other
     ? t(sold ? "my.bill.to" : "my.bill.from", { kind: name, who: shown(other) })
@@ -215,11 +209,6 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
             {label} <span class="figures">{euros(cents)}</span>
           </li>
         ))}
-        {!!document.earlier_cents && (
-          <li>
-            {t("my.bill.earlier")} <span class="figures">{euros(-document.earlier_cents)}</span>
-          </li>
-        )}
       </ul>
     </details>
   );
@@ -272,8 +261,7 @@ function Whole({ schema, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   const { bought, sold, sales, notices } = bill;
   const contract = nameOf(schema);
   const named = useNames(contract);
-  // Only the documents of community.rules have `settled_with`.
-  const isPaidAsOne = bought.some((one) => one.seller && one.settled_with !== undefined);
+  const isPaidAsOne = bought.some((one) => one.seller);
   // Between two members this notice always applies, since each lacks the other's rows.
   const shown = notices.filter(({ code }) => code !== "uncompared" || !(isPaidAsOne || sales));
   return (

@@ -17,7 +17,7 @@ export interface Reading {
   side: Side;
   meter: string;
   energy: Amount;
-  /** Absent while the day is not settled, and where the contract stores it elsewhere. */
+  /** Absent while the day is not settled. */
   local?: Amount;
   substitute?: boolean;
 }
@@ -90,7 +90,7 @@ export function mergeDay(rows: DayRows, midnight: number): Reading[] {
   return awaitsShares(rows.stage) ? sorted.map((one) => ({ ...one, local: undefined })) : sorted;
 }
 
-/** Without `meters`, those of all that the visitor may read. Versions 1 and 2 work too. */
+/** Without `meters`, those of all that the visitor may read. */
 export async function readDay(schema: SchemaReply, zone: Zone, day: string, meters?: string[]) {
   const where = meters && { meter: meters };
   const [curve, day_curve, reading, unsettled] = await Promise.all([

@@ -4,10 +4,9 @@ import { go, href } from "../shell/address";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Tabs } from "../shell/layout";
-import { type Load, Loaded, useLive, useLoad, Waiting } from "../shell/load";
+import { Loaded, useLive } from "../shell/load";
 import { Plot, type Series } from "../shell/plot";
 import { contractTitle } from "../shell/presentation";
-import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
 import { AllocationCard } from "./allocation-card";
 import {
@@ -37,8 +36,6 @@ import {
   total,
   wh,
 } from "./metered";
-import { isSeller } from "./shapes";
-import { placeOf, type Shares, sharesOf } from "./shares";
 import { Summary } from "./summary";
 
 const KINDS = { 4: "year", 7: "month", 10: "day" } as const;
@@ -209,15 +206,16 @@ interface Quarters {
   day: string;
   side: Side;
   readings: Reading[];
-  shares: Shares | undefined;
 }
 
-function DayPlot({ meter, day, side, readings, shares }: Quarters) {
+const isUnsettled = (readings: Reading[]) => readings.some(({ local }) => local === undefined);
+
+function DayPlot({ meter, day, side, readings }: Quarters) {
   const starts = startsOf(day, meter.zone);
-  const read = new Map(readings.map(({ start, energy }) => [+start, energy]));
+  const read = new Map(readings.map((one) => [+one.start, one]));
   const bars = starts.map((start) => {
-    const [energy, share = NO_ENERGY] = [read.get(start), shares?.get(placeOf(side, start))];
-    return energy && { energy, local: share.compare(energy) > 0 ? energy : share, slots: 1n };
+    const { energy, local = NO_ENERGY } = read.get(start) ?? {};
+    return energy && { energy, local: local.compare(energy) > 0 ? energy : local, slots: 1n };
   });
   const whole = seriesOf(
     t(`my.${side}`),
@@ -240,33 +238,8 @@ function DayPlot({ meter, day, side, readings, shares }: Quarters) {
       ticks={starts.map((start) => clockOf(start, meter.zone))}
       steps={[4, 8, 12, 24, 48]}
       unit="Wh"
-      series={withGaps(shares ? splitSeries(side, bars, "Wh") : [whole], gaps)}
+      series={withGaps(isUnsettled(readings) ? [whole] : splitSeries(side, bars, "Wh"), gaps)}
     />
-  );
-}
-
-/** Says where the colours are not the ledger's last word. */
-function SharesNote(props: { load: Load<Shares | undefined>; readings: Reading[]; sum: Sum }) {
-  const { state, value: shares, error } = props.load;
-  if (props.sum.pending) return null;
-  if (state === "loading") return <Waiting text={t("my.shares.loading")} />;
-  if (state === "failed") return <Problem error={error} />;
-  if (shares === undefined)
-    return (
-      <Notice tone="info" live="status">
-        {t("my.shares.unknown")}
-      </Notice>
-    );
-  const shown = props.readings.map(
-    ({ side, start }) => shares.get(placeOf(side, +start)) ?? NO_ENERGY,
-  );
-  const change = props.sum.local.subtract(total(shown));
-  if (change.count === 0n) return null;
-  const by = format.amount(change, { decimals: 3, signed: true });
-  return (
-    <Notice tone="info" live="status">
-      {t("my.shares.corrected", { by })}
-    </Notice>
   );
 }
 
@@ -278,24 +251,21 @@ interface DayProps {
 }
 
 export function DayRead({ meter, day, readings, days }: DayProps) {
-  const load = useLoad(() => sharesOf(meter, day, readings), [readings]);
   const over = Math.floor((Date.now() - startOf(day, meter.zone)) / QUARTER_MS);
   const expected = Math.min(quartersOf(day, meter.zone), over);
   const cards = sidesOf(readings).map((side) => {
     const own = readings.filter((one) => one.side === side);
-    const isPending = isSeller(meter.schema) && own.some(({ local }) => local === undefined);
+    const isPending = isUnsettled(own);
     const stored = sumOf(days.filter((one) => one.side === side));
     // Quarter-hours that wait to be collected are not in `daily` yet.
     const energy = total(own.map((one) => one.energy));
     const sum = isPending ? { ...stored, energy, local: NO_ENERGY, pending: energy } : stored;
-    // A contract's older versions kept no sums.
-    const summed = meter.points.length > 1 || sum.slots === BigInt(own.length);
+    const slots = meter.points.length > 1 ? stored.slots : BigInt(own.length);
     return (
       <Card key={side}>
-        {summed && <Totals side={side} sum={sum} />}
-        <DayPlot meter={meter} day={day} side={side} readings={own} shares={load.value} />
-        <Lacks sum={summed ? sum : { ...sum, slots: BigInt(own.length) }} expected={expected} />
-        <SharesNote load={load} readings={own} sum={sum} />
+        <Totals side={side} sum={sum} />
+        <DayPlot meter={meter} day={day} side={side} readings={own} />
+        <Lacks sum={{ ...sum, slots }} expected={expected} />
       </Card>
     );
   });
@@ -305,23 +275,13 @@ export function DayRead({ meter, day, readings, days }: DayProps) {
       {quartersOf(day, meter.zone) !== 96 && (
         <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
       )}
-      {isSeller(meter.schema) && <AllocationCard meter={meter} day={day} readings={readings} />}
+      <AllocationCard meter={meter} day={day} readings={readings} />
     </>
   );
 }
 
-const asText = (value: unknown) =>
-  JSON.stringify(value, (_, one) => (typeof one === "bigint" ? `${one}` : one));
-
 function Day({ meter, day }: { meter: Meter; day: string }) {
-  // Finding the shares can take many calls, so an unchanged day keeps its readings.
-  const load = useLive<Awaited<ReturnType<typeof dayAt>>>(
-    async (before) => {
-      const now = await dayAt(meter, day);
-      return before && asText(before) === asText(now) ? before : now;
-    },
-    [meter, day],
-  );
+  const load = useLive(() => dayAt(meter, day), [meter, day]);
   return (
     <Loaded load={load}>
       {(read) =>

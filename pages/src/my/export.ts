@@ -5,8 +5,7 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { clockOf } from "./calendar";
 import type { Meter, Side } from "./holdings";
-import { daysOf, NO_ENERGY, readingsOf } from "./metered";
-import { placeOf, sharesOf } from "./shares";
+import { daysOf, readingsOf } from "./metered";
 
 function row(from: string, side: Side, ...energies: (Amount | undefined)[]): Cell[] {
   const inKwh = energies.map((one) => one && new Amount(one.count, one.decimals + 3, "kWh"));
@@ -20,11 +19,9 @@ export async function rowsOf(meter: Meter, span: string): Promise<Cell[][]> {
     );
   }
   const readings = await readingsOf(meter, span);
-  const shares = readings.length > 0 ? await sharesOf(meter, span, readings) : undefined;
-  return readings.map(({ start, side, energy }) => {
-    const local = shares && (shares.get(placeOf(side, +start)) ?? NO_ENERGY);
-    return row(`${span} ${clockOf(+start, meter.zone)}`, side, energy, local);
-  });
+  return readings.map(({ start, side, energy, local }) =>
+    row(`${span} ${clockOf(+start, meter.zone)}`, side, energy, local),
+  );
 }
 
 export async function exportEnergy(meter: Meter, span: string): Promise<void> {

@@ -5,7 +5,6 @@ import {
   SchemaLegalDate_Kind as Dated,
   SchemaType_Kind as Kind,
   type SchemaFamily,
-  type SchemaField,
   type SchemaReply,
 } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
@@ -18,18 +17,14 @@ import { isWord, t } from "../shell/words";
 import { readable } from "../values/labels";
 import type { Zone } from "./calendar";
 import { type Way, waysOf } from "./payment";
-import { declaresTable, hasTable, isParty, isSeller, nameOf } from "./shapes";
+import { isCommunity, isParty, nameOf } from "./shapes";
 
 export type Side = "used" | "made";
 
 export interface Meter {
   schema: SchemaReply;
-  /** The contract that bills it, where that is another one. */
-  biller?: SchemaReply;
-  /** Her meters' names; in most contracts just her own. */
+  /** Her meters' names. */
   points: string[];
-  /** The event that enters a quarter-hour. */
-  event: string;
   zone: Zone;
   /** The last day with a reading. */
   last: string;
@@ -59,13 +54,9 @@ export function sidesOf(rows: readonly { side: Side }[]): Side[] {
 
 async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<Meter[]> {
   const dated = schema.events.find(({ legalDate }) => legalDate?.kind === Dated.DAY_OF_ARGUMENT);
-  const fits =
-    hasTable(schema, "daily", ["period", "meter", "side", "day"], ["energy", "local", "slots"]) &&
-    hasTable(schema, "reading", ["start", "side", "meter"], ["energy"]) &&
-    schema.measures.some(({ name }) => name === "Wh");
-  if (!fits || dated?.legalDate === undefined) return [];
-  const holding = () => ledger.rows<{ meter: string }>(nameOf(schema), "holding", [party]);
-  const points = isSeller(schema) ? (await gather(holding())).map(({ meter }) => meter) : [party];
+  if (!isCommunity(schema) || dated?.legalDate === undefined) return [];
+  const held = await gather(ledger.rows<{ meter: string }>(nameOf(schema), "holding", [party]));
+  const points = held.map(({ meter }) => meter);
   if (points.length === 0) return [];
   const newest = ledger.rows<Row>(nameOf(schema), "daily", [], { descending: true, pageSize: 1 });
   const [row] = await gather(newest, 1);
@@ -82,7 +73,7 @@ async function meterOf({ ledger, party }: Visit, schema: SchemaReply): Promise<M
     .at(-1);
   if (last === undefined) return [];
   const zone = { zone: dated.legalDate.zone || "UTC" };
-  return [{ schema, points, event: dated.name, zone, last, sides: sidesOf(own) }];
+  return [{ schema, points, zone, last, sides: sidesOf(own) }];
 }
 
 function holdsMoney({ keys, measure }: SchemaFamily): boolean {
@@ -110,18 +101,6 @@ async function accountsOf({ ledger, party }: Visit, schemas: SchemaReply[]): Pro
   return used;
 }
 
-/** The tables whose rows are invoices and notes. */
-export function documentTables(schema: SchemaReply): string[] {
-  if (isSeller(schema)) {
-    return ["document", "sale_document"].filter((name) => declaresTable(schema, name));
-  }
-  const has = (fields: SchemaField[], name: string) => fields.some((one) => one.name === name);
-  return schema.tables
-    .filter(({ owner, keys }) => !owner && keys[0]?.name === "period" && has(keys, "payer"))
-    .filter(({ fields }) => has(fields, "gross"))
-    .map(({ name }) => name);
-}
-
 async function find(visitor: Visit): Promise<Holdings> {
   const schemas = await visitor.schemas();
   const [meters, accounts, all] = await Promise.all([
@@ -131,14 +110,9 @@ async function find(visitor: Visit): Promise<Holdings> {
   ]);
   const own = schemas.filter((schema) => accounts.some((account) => account.schema === schema));
   const ways = all.flat().filter((way) => way.member || way.payer || own.includes(way.schema));
-  const billers = own.filter((schema) => documentTables(schema).length > 0);
+  const billers = own.filter(isCommunity);
   const billed = (account: Account) => +billers.includes(account.schema);
   accounts.sort((a, b) => billed(b) - billed(a));
-  for (const meter of meters.flat()) {
-    meter.biller = billers.find(({ tables }) =>
-      tables.some(({ owner }) => owner === nameOf(meter.schema)),
-    );
-  }
   return { meters: meters.flat(), accounts, billers, ways };
 }
 
@@ -197,7 +171,7 @@ export const accountLink = (account: Account) => href("my", "account", accountId
 
 export function accountName({ schema, family, keys: [, category] }: Account): string {
   if (category !== undefined) return t("my.account.voucher", { category });
-  if (family === "wallet" && documentTables(schema).length > 0) return t("my.account.energy");
+  if (family === "wallet" && isCommunity(schema)) return t("my.account.energy");
   const word = `my.family.${family}`;
   const unit = schema.families.find(({ name }) => name === family)?.measure ?? "";
   if (isWord(word)) return t(word, { unit });

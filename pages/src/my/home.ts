@@ -15,7 +15,7 @@ import { type Account, accountLink, type Holdings, holdings, type Side } from ".
 import { monthsIn } from "./months";
 import { isAmongMembers, payLink } from "./payment";
 import { periodOf, periodText } from "./periods";
-import { isCommunity, isSeller, nameOf, rowsIn } from "./shapes";
+import { isCommunity, nameOf, rowsIn } from "./shapes";
 
 /** Named after what she has. */
 export function titleOf({ meters, billers, ways }: Holdings): string {
@@ -28,9 +28,8 @@ export function titleOf({ meters, billers, ways }: Holdings): string {
 async function admittedTo(): Promise<string[]> {
   const { party } = visit();
   const found = (await visit().schemas()).filter(isCommunity).map(async (schema) => {
-    const tables = isSeller(schema) ? ["holding"] : ["member", "producer"];
-    const rows = await Promise.all(tables.map((table) => rowsIn(schema, table, [party], {}, 1)));
-    return rows.flat().length > 0 ? [nameOf(schema)] : [];
+    const held = await rowsIn(schema, "holding", [party], {}, 1);
+    return held.length > 0 ? [nameOf(schema)] : [];
   });
   return (await Promise.all(found)).flat();
 }

@@ -1,9 +1,9 @@
 /** A line of an account: all that one record has posted to it, and why. */
 
 import { Amount, type Json, NotProved, type Posting, type StatementOptions } from "concordat";
-import { Contracts, type SchemaEvent, type SchemaReply } from "concordat/proto/contracts";
+import type { SchemaEvent } from "concordat/proto/contracts";
 import { careTitle } from "../care/postings";
-import { cached } from "../shell/cache";
+import { schemaOfVersion } from "../shell/live";
 import { gather } from "../shell/load";
 import { knownName, partyName } from "../shell/names";
 import { contractLabel, phraseOf } from "../shell/presentation";
@@ -15,7 +15,7 @@ import { reasonOf as returnReason } from "../values/return-reason";
 import { selfBilledKind } from "./bill-lines";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
-import { isSeller, nameOf } from "./shapes";
+import { isCommunity, nameOf } from "./shapes";
 
 export interface Line {
   account: Account;
@@ -53,13 +53,6 @@ export async function linesOfOne(account: Account, most: number, range: Statemen
     }
   }
   return lines;
-}
-
-async function versionOf(today: SchemaReply, version: bigint): Promise<SchemaReply> {
-  if (version === today.contract?.version) return today;
-  const contract = nameOf(today);
-  const read = () => visit().ledger.call(Contracts.method.schema, { contract, version });
-  return cached(["schema", contract, `${version}`], read);
 }
 
 /** The record's changes of a table, each ["put" or "del", contract, table, keys, fields]. */
@@ -137,10 +130,12 @@ async function returnTitle(line: Line): Promise<Line["title"]> {
 
 function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["title"]> {
   const { schema } = line.account;
-  if (isSeller(schema) && event?.name === "adjust") return adjustmentTitle(line);
-  if (isSeller(schema) && event?.name === "close_sale") return saleTitle(line);
-  if (isSeller(schema) && event?.name === "close_part") return partTitle(line);
-  if (isSeller(schema) && event?.name === "bank_returned") return returnTitle(line);
+  if (isCommunity(schema)) {
+    if (event?.name === "adjust") return adjustmentTitle(line);
+    if (event?.name === "close_sale") return saleTitle(line);
+    if (event?.name === "close_part") return partTitle(line);
+    if (event?.name === "bank_returned") return returnTitle(line);
+  }
   return careTitle(nameOf(schema), line.position);
 }
 
@@ -148,7 +143,7 @@ function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["titl
 async function withProof(line: Line, policy: string): Promise<Line> {
   const proof = await prove(await visit().ledger.receipt(line.position), policy);
   if (proof.record.position !== line.position) throw new NotProved("another record", "ask again");
-  const { events } = await versionOf(line.account.schema, proof.record.contractVersion);
+  const { events } = await schemaOfVersion(line.account.schema, proof.record.contractVersion);
   const clause = line.postings[0]?.clause;
   const event = events.find(({ clauses }) => clauses.some(({ number }) => number === clause));
   const title = await titleOf(line, event).catch(() => undefined);
@@ -188,13 +183,6 @@ export function counterOf({ counter }: Posting): { family: string; who: string |
   return { family, who };
 }
 
-/** The month that the line bills, if it does. */
-export function billedBy({ event, proof, period }: Line): string | undefined {
-  const bills = event?.name === "close" || event?.name === "settle";
-  const dated = event?.legalDate?.argument === "period";
-  return bills && dated ? proof?.record.legalDate?.slice(0, 7) : period;
-}
-
 export function clauseOf({ event, account }: Line, { clause }: Posting): string | undefined {
   const title = event?.clauses.find(({ number }) => number === clause)?.title;
   const contract = nameOf(account.schema);
@@ -204,8 +192,7 @@ export function clauseOf({ event, account }: Line, { clause }: Posting): string 
 /** In the reader's language for the events that the pages know, else in the contract's words. */
 export function reasonOf(line: Line): string {
   if (line.title) return line.title();
-  const month = billedBy(line);
-  if (month !== undefined) return t("my.why.billed", { month: periodText(month) });
+  if (line.period !== undefined) return t("my.why.billed", { month: periodText(line.period) });
   const [first] = line.postings as [Posting];
   const { who } = counterOf(first);
   const event = `my.why.${line.event?.name}`;
@@ -219,34 +206,9 @@ export function reasonOf(line: Line): string {
   return inHistory ?? clauseOf(line, first) ?? t("my.entry");
 }
 
-interface Sale {
-  kind: "local" | "fee" | "surplus";
-  payer: string;
-  seller?: string;
-  payee?: string;
-}
-
-/** What was billed in the line's month: rows that say of which kind, and between whom. */
-export async function salesOf(line: Line): Promise<Sale[]> {
-  const { schema } = line.account;
-  const month = billedBy(line);
-  const table = schema.tables.find(({ keys, fields }) =>
-    [...keys, ...fields].some(({ name, type }) => name === "kind" && type?.words.includes("local")),
-  );
-  if (month === undefined || line.period || table?.keys[0]?.name !== "period") return [];
-  return gather(visit().ledger.rows<Sale>(nameOf(schema), table.name, [`${month}-01`]));
-}
-
 /** One posting of a bill. */
-export function partOf(posting: Posting, sales: Sale[]): string {
-  const { party } = visit();
+export function partOf(posting: Posting): string {
   const { family, who } = counterOf(posting);
-  const tax = `my.part.${family}`;
-  if (isWord(tax)) return t(tax);
-  const kinds = sales.flatMap(({ kind, payer, payee, seller = payee }) => {
-    if (payer === party && seller === who) return [`my.part.${kind}.bought`];
-    return payer === who && seller === party ? [`my.part.${kind}.sold`] : [];
-  });
-  const [word = "", another] = new Set(kinds);
-  return t(isWord(word) && !another ? word : "my.part.other", { who: knownName(who ?? family) });
+  const word = `my.part.${family}`;
+  return isWord(word) ? t(word) : t("my.part.other", { who: knownName(who ?? family) });
 }

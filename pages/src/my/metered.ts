@@ -4,10 +4,10 @@ import { Amount } from "concordat";
 import { current } from "../shell/cache";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
-import { boundsOf, dayOf, partsOf } from "./calendar";
+import { dayOf, partsOf } from "./calendar";
 import { addUp, awaitsShares, type Reading, readDay, unsettledDays } from "./curves";
 import type { Meter, Side } from "./holdings";
-import { isSeller, nameOf } from "./shapes";
+import { nameOf } from "./shapes";
 
 export interface Sum {
   energy: Amount;
@@ -80,11 +80,8 @@ export async function metersReadIn(meter: Meter, span: string): Promise<Record<S
   return { used: of("used"), made: of("made") };
 }
 
-/** One call: the node leaves the neighbours' rows out. */
 export async function readingsOf({ schema, zone, points }: Meter, day: string): Promise<Reading[]> {
-  if (isSeller(schema)) return addUp(await readDay(schema, zone, day, points));
-  const rows = visit().ledger.rows<Reading>(nameOf(schema), "reading", [], boundsOf(zone, day));
-  return (await gather(rows)).filter((row) => points.includes(row.meter));
+  return addUp(await readDay(schema, zone, day, points));
 }
 
 export function total(amounts: readonly Amount[]): Amount {

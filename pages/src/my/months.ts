@@ -3,9 +3,11 @@ import type { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { href } from "../shell/address";
 import { visit } from "../shell/visit";
-import { documentTables, type Holdings, type Side } from "./holdings";
+import type { Holdings, Side } from "./holdings";
 import { monthsOfPeriod, periodOf } from "./periods";
-import { hasTable, nameOf } from "./shapes";
+import { declaresTable, nameOf } from "./shapes";
+
+const DOCUMENT_TABLES = ["document", "sale_document"];
 
 /** A period's documents together, with VAT. */
 export interface Month {
@@ -18,35 +20,31 @@ export interface Month {
 interface Billed {
   period: string;
   months?: bigint;
-  payer?: string;
-  seller?: string;
-  /** In place of payer and seller: `who` buys from `producer`, or deals with the community. */
-  who?: string;
+  /** She buys from `producer`, or deals with the community. */
+  who: string;
   producer?: string;
   side?: Side;
-  gross?: Amount;
-  total?: Amount;
+  gross: Amount;
 }
 
-/** Newest first. A table `billed` has a payer's sum also of months that have no documents. */
+/** Newest first. */
 export async function monthsIn(schema: SchemaReply, most: number, since = ""): Promise<Month[]> {
   const { ledger, party } = visit();
   const contract = nameOf(schema);
-  const summed = hasTable(schema, "billed", ["period", "payer"], ["total"]);
   const months = new Map<string, Month>();
-  for (const table of [...documentTables(schema), ...(summed ? ["billed"] : [])]) {
+  for (const table of DOCUMENT_TABLES.filter((name) => declaresTable(schema, name))) {
     const seen = new Set<string>();
     const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
     for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
       if (row.period < since) break;
       const { who, side, producer } = row;
-      const { payer = side !== "made" && who, seller = side === "made" ? who : producer } = row;
+      const [payer, seller] = side === "made" ? [undefined, who] : [who, producer];
       if (payer !== party && seller !== party) continue;
       const month = periodOf(row.period, Number(row.months ?? 1));
       if (seen.add(month).size > most) break;
       const one: Month = months.get(month) ?? { contract, month };
-      const plus = (sum?: Amount) => (sum && row.gross ? sum.add(row.gross) : row.gross);
-      if (payer === party) one.bought = row.total ?? plus(one.bought);
+      const plus = (sum?: Amount) => sum?.add(row.gross) ?? row.gross;
+      if (payer === party) one.bought = plus(one.bought);
       if (seller === party) one.sold = plus(one.sold);
       months.set(month, one);
     }

@@ -49,19 +49,7 @@ export function positionOf(text = ""): bigint | undefined {
   return /^\d{1,18}$/.test(text) ? BigInt(text) : undefined;
 }
 
-/** The community keeps all accounts, and a member holds several meters (community.rules). */
-export function isSeller(schema: SchemaReply): boolean {
-  return hasTable(schema, "holding", ["owner", "meter"], ["side"]);
-}
-
-const SOLAR_EVENTS = ["admit", "leave", "metering", "correct", "close"];
-const SOLAR_TABLES = ["producer", "member", "presence", "tariff", "daily", "closed", "document"];
-
-/** An energy community of either template. */
+/** An energy community, in which a member holds several meters (community.rules). */
 export function isCommunity(schema: SchemaReply): boolean {
-  const hasAll = (list: { name: string }[], names: string[]) =>
-    names.every((name) => list.some((one) => one.name === name));
-  return (
-    isSeller(schema) || (hasAll(schema.events, SOLAR_EVENTS) && hasAll(schema.tables, SOLAR_TABLES))
-  );
+  return hasTable(schema, "holding", ["owner", "meter"], ["side"]);
 }

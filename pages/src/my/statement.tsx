@@ -1,7 +1,6 @@
 /** A member's statement of account, as `concordat letter write statement` makes it. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
-import { issuerOption } from "../dues/answer";
 import { Choice, Form, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Card } from "../shell/layout";
@@ -17,7 +16,6 @@ async function saveStatement(schema: SchemaReply, year: string): Promise<void> {
     contract: nameOf(schema),
     lang: language(),
     ...(year && { selection: year }),
-    ...(await issuerOption(schema)),
   };
   const { exit, files, messages } = await desk("statement", { options });
   if (exit !== 0) throw new UserError(t("problem.other"), { cause: messages });

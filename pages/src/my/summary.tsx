@@ -28,7 +28,7 @@ import {
 } from "./metered";
 import { billLink, type Month, monthsIn } from "./months";
 import { monthsOfPeriod } from "./periods";
-import { isSeller, nameOf } from "./shapes";
+import { nameOf } from "./shapes";
 
 /** In EUR/kWh, until she enters her own. */
 const ASSUMED_PRICE = "0.25";
@@ -49,7 +49,7 @@ async function energyOf(meter: Meter, months: string[]): Promise<Record<Side, Su
 
 async function draftOf({ schema }: Meter, month: string): Promise<Draft> {
   const none = { money: {} };
-  if (!isSeller(schema) || !site().desk.includes("bill")) return none;
+  if (!site().desk.includes("bill")) return none;
   if ([...(await unsettledDays(schema)).keys()].some((day) => day.startsWith(month))) return none;
   const options = { contract: nameOf(schema), month, lang: language(), draft: "true" };
   const bill = JSON.parse((await desk("bill", { options })).output || "{}");
@@ -203,7 +203,7 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
   const key = `my.price/${visit().party}`;
   const [price, setPrice] = useState(browserStorage.getItem(key) ?? ASSUMED_PRICE);
   const load = useLive(async () => {
-    const bills = await monthsIn(meter.biller ?? meter.schema, Infinity, step(month, -12));
+    const bills = await monthsIn(meter.schema, Infinity, step(month, -12));
     const figures = (one: string) => figuresOf(meter, one, bills);
     const both = await Promise.all([figures(month), figures(step(month, -1))]);
     return { both, bill: lastBillUntil(month, bills) };
@@ -241,13 +241,11 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
               <p class="hint">{t("my.summary.pending")}</p>
             )}
             {both.some(({ money }) => money.isEstimate) && <p class="hint">{t("my.estimate")}</p>}
-            {isSeller(meter.schema) && (
-              <Prices draft={both[0].draft} bill={bill} points={meter.points} />
-            )}
+            <Prices draft={both[0].draft} bill={bill} points={meter.points} />
           </>
         )}
       </Loaded>
-      {isSeller(meter.schema) && meter.last.startsWith(month) && <BestHours meter={meter} />}
+      {meter.last.startsWith(month) && <BestHours meter={meter} />}
       {meter.sides.includes("used") && <SupplierPrice price={price} onPrice={remember} />}
     </Card>
   );

@@ -40,7 +40,7 @@ export function Latencies({ status: { commit_minutes: minutes } }: { status: Sta
   return (
     <Card title={t("operator.last_hour")}>
       {minutes.length === 0 ? (
-        <p class="hint">{t("operator.untold")}</p>
+        <p class="hint">{t("operator.latency.idle")}</p>
       ) : (
         <Plot
           title={t("operator.latency.plot")}
@@ -58,12 +58,11 @@ export function Latencies({ status: { commit_minutes: minutes } }: { status: Sta
   );
 }
 
-export function Elections({ status: { elections, commit_latency } }: { status: Status }) {
-  const isOlderRelease = commit_latency === null;
+export function Elections({ status: { elections } }: { status: Status }) {
   return (
     <Card title={t("operator.elections")}>
       {elections.length === 0 ? (
-        <p class="hint">{t(isOlderRelease ? "operator.untold" : "operator.elections.none")}</p>
+        <p class="hint">{t("operator.elections.none")}</p>
       ) : (
         <Table<Status["elections"][number]>
           caption={t("operator.elections")}

@@ -1,4 +1,5 @@
 /** One confirmation: check for duplicates, sign with an expiry, store, send. */
+
 import { fromBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import type { Request, Time } from "concordat";
@@ -7,6 +8,7 @@ import { confirmSigning } from "../entry/passkey";
 import type { DraftVersion } from "../shell/drafts";
 import { cancelPrompt } from "../shell/prompt";
 import { forget, keep } from "../shell/store";
+import { requireUpToDate } from "../shell/up-to-date";
 import { visit } from "../shell/visit";
 import { isStale, nextExpiry } from "./clock";
 import {
@@ -80,6 +82,7 @@ export class Attempt {
         nextExpiry(visit().ledger),
         intent.findDuplicates?.(),
         intent.identity && fingerprintOf(intent.identity),
+        requireUpToDate(intent.subject),
       ]);
       if (this.#ended) return { is: "unsent" };
       request = await intent.sign(notAfter);

@@ -1,4 +1,5 @@
 /** The button that signs and sends, and everything that can follow until a request is recorded. */
+
 import type { Done } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -7,6 +8,7 @@ import { Notice } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
 import { Problem } from "../shell/problem";
 import { useIsPromptOpen } from "../shell/prompt";
+import { UpgradeNotice, upgradeFor } from "../shell/up-to-date";
 import { t } from "../shell/words";
 import { Attempt, fingerprintOf, type Intent } from "./attempt";
 import { type Duplicate, duplicatesOf, follow, type Result, transmit } from "./journal";
@@ -54,6 +56,8 @@ export function useConfirmation(options: Options) {
   const [state, update] = useProgress();
   const { identity, explain = (error) => error } = options;
   const local = useLoad(async () => identity && duplicatesOf(await fingerprintOf(identity)), []);
+  const { subject } = options;
+  const upgrade = useLoad(() => upgradeFor(subject), [subject.contract, subject.event]).value;
   const duplicates = state.found ?? [...(local.value ?? []), ...(options.duplicates ?? [])];
   function report(attempt: Attempt, result: Result | Duplicate[]): void {
     if (attempt !== state.attempt || isFinal(state)) return;
@@ -93,7 +97,7 @@ export function useConfirmation(options: Options) {
   const waiting = !state.busy && state.result?.is === "pending" ? state.attempt : undefined;
   useEffect(() => waiting && follow(waiting.item, (result) => report(waiting, result)), [waiting]);
   const isUnderWay = state.attempt !== undefined && !isFinal(state);
-  return { ...state, subject: options.subject, duplicates, isUnderWay, confirm, cancel };
+  return { ...state, subject, upgrade, duplicates, isUnderWay, confirm, cancel };
 }
 
 type Confirmation = ReturnType<typeof useConfirmation>;
@@ -124,6 +128,7 @@ export function Confirm(props: {
   const signed = attempt?.item.signed !== undefined;
   const beforeSending = useIsPromptOpen() ? "shell.prompting" : "shell.working";
   const shown = result ?? (signed && !navigator.onLine ? { is: "pending" as const } : undefined);
+  if (props.of.upgrade) return <UpgradeNotice upgrade={props.of.upgrade} />;
   return (
     <>
       {duplicates.length > 0 && <Warning {...props.of} />}

@@ -12,6 +12,7 @@ import { Waiting } from "../shell/load";
 import { retryUnknownNames } from "../shell/names";
 import { Rejections } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
+import { UpToDate } from "../shell/up-to-date";
 import { t, UserError } from "../shell/words";
 import { hideChanged, showChanged } from "./changed";
 import { isStale } from "./clock";
@@ -23,6 +24,7 @@ import {
   type Previewed,
   prepare,
   type Unsigned,
+  worksOf,
 } from "./requests";
 
 const isAccepted = ({ end }: Outcome) => end === "accepted";
@@ -172,5 +174,9 @@ function OneRecording(props: Props) {
 
 export function Recording(props: Props) {
   if (props.job.requests.length === 0) return null;
-  return <OneRecording key={props.job} {...props} />;
+  return (
+    <UpToDate works={worksOf(props.job.requests)}>
+      <OneRecording key={props.job} {...props} />
+    </UpToDate>
+  );
 }

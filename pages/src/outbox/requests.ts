@@ -5,6 +5,7 @@ import { noteChange } from "../shell/cache";
 import type { Work } from "../shell/desk";
 import { rejectionText, ruleOf } from "../shell/problem";
 import { sent } from "../shell/receipt";
+import { type Recordable, requireUpToDate } from "../shell/up-to-date";
 import { type Visit, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { isStale, nextExpiry } from "./clock";
@@ -90,9 +91,17 @@ export async function answerOf(as: Actor, request: Request): Promise<Done> {
   return done;
 }
 
+/** Each kind of event in the requests, once. */
+export function worksOf(requests: Unsigned[]): Recordable[] {
+  const events = requests.flatMap((request) => request.events);
+  const works = events.map(({ contract, action: event }) => ({ contract, event }));
+  return [...new Map(works.map((one) => [`${one.contract} ${one.event}`, one])).values()];
+}
+
 /** Signs as the visitor, in order. Throws UserError at the first rejection. */
 export async function submitAll(requests: Unsigned[], onProgress?: (fraction: number) => void) {
   const signer = visit();
+  await requireUpToDate(...worksOf(requests));
   for (const [index, request] of requests.entries()) {
     const began = Date.now();
     const signed = await prepare(signer, request);

@@ -20,7 +20,7 @@ export const TEMPLATE = "community";
 export type Options = Record<(typeof COMMON)[number], string> &
   Partial<Record<(typeof OF_SELLER)[number] | "exemption", string>>;
 
-/** A link of release 0.4 ends with the key, so newer options follow it. Only the last may be empty. */
+/** The options before and after the key in a link. Only the last may be empty. */
 function layoutOf(seller: string | undefined): Record<"before" | "after", (keyof Options)[]> {
   return seller === "producers"
     ? { before: [...COMMON], after: ["monthly-fee", "shares", "exemption"] }

@@ -1,4 +1,5 @@
 /** The institution's part: it reviews an application, registers the key and proposes the contract. */
+
 import { create, toBinary } from "@bufbuild/protobuf";
 import { NotFound, OthersData, Refused, WebCryptoSigner } from "concordat";
 import { ArgsSchema } from "concordat/proto/rules";
@@ -17,6 +18,7 @@ import { Card, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translate } from "../shell/messages";
 import { site } from "../shell/site";
+import { UpToDate } from "../shell/up-to-date";
 import { isKeyRefused, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { type Application, applicationOf, checkCodeOf, TEMPLATE } from "./application";
@@ -38,11 +40,7 @@ interface Report {
 }
 
 async function render(application: Application) {
-  const options = {
-    ...COUNTRIES[application.options.zone],
-    ...application.options,
-    template: TEMPLATE,
-  };
+  const options = { ...COUNTRIES[application.options.zone], ...application.options };
   const [work, { events }] = await Promise.all([
     desk("community-new", { options }),
     visit().ledger.schema("ledger"),
@@ -211,7 +209,9 @@ export function Institution({ path }: { path: string[] }) {
             <Violations template={TEMPLATE} violations={rendered.violations} />
             <Settings template={TEMPLATE} settings={rendered.settings} />
           </Card>
-          <Steps of={rendered} />
+          <UpToDate works={[{}]}>
+            <Steps of={rendered} />
+          </UpToDate>
         </>
       )}
     </Loaded>

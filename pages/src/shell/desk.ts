@@ -1,9 +1,8 @@
 /** Has the command do a job at a gateway's desk (docs/reference/job-api.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
-import { type Ledger, Refused, type Signer, Unavailable } from "concordat";
+import { type Ledger, Refused, Unavailable } from "concordat";
 import type { Finding } from "./findings";
 import { hex } from "./hex";
-import { findingsOfText } from "./messages";
 import { homeNodes, site } from "./site";
 import { visit } from "./visit";
 import { t, UserError } from "./words";
@@ -27,8 +26,6 @@ export class JobUnavailable extends Unavailable {}
 /** The job is for managers, and the visitor is none at this gateway. */
 export class NotManager extends Refused {}
 
-export class JobNotOffered extends UserError {}
-
 /** The job was stopped at the time limit, and would probably take as long again. */
 class JobTimedOut extends UserError {}
 
@@ -37,32 +34,22 @@ const timedOut = new Map<string, JobTimedOut>();
 for (const event of ["click", "hashchange"]) addEventListener(event, () => timedOut.clear(), true);
 
 const EXIT_UNKNOWN = 3;
-/** A gateway with `signed_changes` runs these only with the party's signature. */
-const SIGNED_JOBS = [
-  "key-add",
-  "key-revoke",
-  "directory-store",
-  "directory-edit",
-  "directory-forget",
-];
+/** Gateways run these only with the party's signature. */
+const SIGNED_JOBS = ["invite", "directory-store", "directory-edit", "directory-forget"];
 
 interface Call {
   job: string;
   body: string;
   /** A contract that names the caller as a signer, which makes her a manager. */
   managed: string | undefined;
-  /** With the visitor's own session, which is denied a job only if she is no manager. */
-  isOwnSession: boolean;
-  /** Who has opened the session. */
-  signer: Signer | undefined;
-  signs: boolean;
 }
 
 async function signatureOf(
-  { job, body, signer, signs }: Call,
+  { job, body }: Call,
   session: string | undefined,
 ): Promise<Record<string, string>> {
-  if (!signs || signer === undefined) return {};
+  const { signer } = visit();
+  if (!SIGNED_JOBS.includes(job) || signer === undefined) return {};
   const utf8 = (text: string) => new TextEncoder().encode(text);
   const digest = hex(new Uint8Array(await crypto.subtle.digest("SHA-256", utf8(body))));
   const text = `concordat/job/v1\n${job}\n${session}\n${digest}\n`;
@@ -81,24 +68,19 @@ interface Route {
   ledger: Ledger;
   node: string;
   gateway: string | undefined;
-  isThisGateway: boolean;
 }
 
 /** Those through other nodes come last, and only if one of the `errors` so far is an outage. */
-async function* routes(
-  nodes: string[],
-  ledger: Ledger | undefined,
-  errors: unknown[],
-): AsyncGenerator<Route> {
+async function* routes(nodes: string[], errors: unknown[]): AsyncGenerator<Route> {
   const { profile, failover } = site();
   const own = profile.nodes[0]?.name ?? "";
   for (const node of nodes) {
     const gateway = profile.nodes.find(({ name }) => name === node)?.gateway;
-    yield { ledger: ledger ?? visit().ledger, node, gateway, isThisGateway: node === own };
+    yield { ledger: visit().ledger, node, gateway };
   }
-  if (ledger || !nodes.includes(own) || !errors.some((one) => one instanceof Unavailable)) return;
+  if (!nodes.includes(own) || !errors.some((one) => one instanceof Unavailable)) return;
   for (const { name, gateway } of failover)
-    yield { ledger: await visit().failover(), node: name, gateway, isThisGateway: true };
+    yield { ledger: await visit().failover(), node: name, gateway };
 }
 
 const isPassing = ({ status }: Response) => status === 429 || status >= 500;
@@ -132,8 +114,7 @@ async function post(route: Route, call: Call, fresh = false) {
   if (response.ok && answer.exit !== undefined) return answer;
   const { reason, message = `HTTP ${response.status}` } = answer;
   if (reason === "SESSION_ENDED" && !fresh) return post(route, call, true);
-  if (reason === "UNSIGNED" && !call.signs) return post(route, { ...call, signs: true });
-  if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
+  if (response.status === 404) throw new UserError(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
   if (response.status === 504) throw new JobTimedOut(t("problem.timed_out"), { cause: message });
   // The command has crashed or cannot be started. Another gateway may do better, but waiting won't.
@@ -141,7 +122,8 @@ async function post(route: Route, call: Call, fresh = false) {
     throw new UserError(t("problem.other"), { cause: message });
   if (isPassing(response) || !reason) throw away(message);
   const remedy = `ask who runs ${gateway}`;
-  if (call.isOwnSession && response.status === 403 && reason === "DENIED")
+  // A person's own session is denied a job only if she is no manager.
+  if (visit().party && response.status === 403 && reason === "DENIED")
     throw doubt ? away(doubt) : new NotManager(reason, message, remedy);
   throw new Refused(reason, message, remedy);
 }
@@ -158,7 +140,7 @@ export const runCount = (job: string): number => answers.get(job) ?? 0;
 export async function desk(
   job: string,
   { options = {}, files = [] }: Order,
-  where: { ledger?: Ledger; signer?: Signer; nodes?: string[] } = {},
+  where: { nodes?: string[] } = {},
 ): Promise<Work> {
   const { nodes = homeNodes().map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
@@ -168,25 +150,17 @@ export async function desk(
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
   const key = `${job} ${body}`;
   if (timedOut.has(key)) throw timedOut.get(key);
-  const managed = where.ledger ? undefined : await managedBy(visit().party);
-  const isOwnSession = !where.ledger && Boolean(visit().party);
-  const signer = where.ledger ? where.signer : visit().signer;
+  const managed = await managedBy(visit().party);
   const until = performance.now() + 30_000;
   for (;;) {
     const errors: unknown[] = [];
-    for await (const route of routes(nodes, where.ledger, errors)) {
+    for await (const route of routes(nodes, errors)) {
       try {
-        // Other gateways say so if they need it; older ones would refuse the header.
-        const signs =
-          job === "invite" ||
-          (site().signIn.signed_changes && route.isThisGateway && SIGNED_JOBS.includes(job));
-        const work = await post(route, { job, body, managed, isOwnSession, signer, signs });
+        const work = await post(route, { job, body, managed });
         answers.set(job, runCount(job) + 1);
         const made: { name: string; content: string }[] = work.files ?? [];
-        const findings = work.findings ?? findingsOfText(work.messages);
         return {
           ...work,
-          findings,
           files: made.map((f) => ({ ...f, content: base64Decode(f.content) })),
         };
       } catch (error) {

@@ -1,9 +1,9 @@
 /** The one watch. Any record that the visitor may see refreshes every `useLive`. */
 
 import { offsetMs } from "concordat";
-import type { SchemaReply } from "concordat/proto/contracts";
+import { type Contract, Contracts, type SchemaReply } from "concordat/proto/contracts";
 import type { StatusReply } from "concordat/proto/operator";
-import { cache, changeCount, current, LIVE, noteChange } from "./cache";
+import { cache, cached, changeCount, current, LIVE, noteChange } from "./cache";
 import { beat, untilServed } from "./heartbeat";
 import { RETRY_MS, sleep } from "./outage";
 import { currentVisit, type Visit, visit } from "./visit";
@@ -47,6 +47,19 @@ export async function ledgerSize(): Promise<bigint> {
 /** The feature level. */
 export async function ledgerLevel(): Promise<number> {
   return (await status()).level;
+}
+
+/** Not from the visit's schemas, which are kept for as long as their versions are in force. */
+export function contractVersions(): Promise<Contract[]> {
+  return current(["contract versions"], () => visit().contracts());
+}
+
+/** `today` is the schema of the version in force. */
+export function schemaOfVersion(today: SchemaReply, version: bigint): Promise<SchemaReply> {
+  if (version === today.contract?.version) return Promise.resolve(today);
+  const contract = today.contract?.name ?? "";
+  const read = () => visit().ledger.call(Contracts.method.schema, { contract, version });
+  return cached(["schema", contract, `${version}`], read);
 }
 
 /** The legal date of an event that names none, now or at that moment. */

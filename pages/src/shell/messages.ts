@@ -124,9 +124,3 @@ export function translateText(line: string): string {
   }
   return line.replace(WARNING, "");
 }
-
-/** A gateway of 0.3 or earlier sends only text, which is shown but raises no questions. */
-export function findingsOfText(messages = ""): Finding[] {
-  const lines = messages.split("\n").filter((line) => line.trim() !== "");
-  return lines.map((line) => ({ text: line.replace(/^concordat: /, "") }));
-}

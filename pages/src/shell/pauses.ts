@@ -1,10 +1,5 @@
 /** Which contracts the institutions have paused, and which are in the grace period after a pause. */
-import type { Contract } from "concordat/proto/contracts";
-import { current } from "./cache";
-import { ledgerLevel, ledgerNow } from "./live";
-import { visit } from "./visit";
-
-const FIRST_LEVEL_WITH_PAUSES = 5;
+import { contractVersions, ledgerNow } from "./live";
 
 export type Pause = { since: Date } | { graceEnd: Date };
 
@@ -14,17 +9,10 @@ export function pauseOf(sinceS: number, graceEndS: number): Pause | undefined {
   return graceEndS * 1000 > +ledgerNow() ? { graceEnd: new Date(graceEndS * 1000) } : undefined;
 }
 
-/** Not from the visit's schemas, which are kept for as long as their versions are in force. */
-function contracts(): Promise<Contract[]> {
-  return current(["pauses"], async () =>
-    (await ledgerLevel()) < FIRST_LEVEL_WITH_PAUSES ? [] : visit().contracts(),
-  );
-}
-
 /** By contract. */
 export async function loadPauses(): Promise<Map<string, Pause>> {
   const pauses = new Map<string, Pause>();
-  for (const { name, pausedSinceS, graceEndS } of await contracts()) {
+  for (const { name, pausedSinceS, graceEndS } of await contractVersions()) {
     const pause = pauseOf(Number(pausedSinceS), Number(graceEndS));
     if (pause) pauses.set(name, pause);
   }
@@ -36,7 +24,7 @@ export async function loadPauses(): Promise<Map<string, Pause>> {
  * still be met, so a page offers the action and lets the dry run decide.
  */
 export async function deadlinesAsOf(contract: string): Promise<Date | undefined> {
-  const found = (await contracts()).find(({ name }) => name === contract);
+  const found = (await contractVersions()).find(({ name }) => name === contract);
   const isExtended = found && pauseOf(Number(found.pausedSinceS), Number(found.graceEndS));
   return isExtended && new Date(Number(found.outageBeginS) * 1000);
 }

@@ -1,14 +1,13 @@
 /** What contracts make of the visitor. */
 import type { SchemaReply } from "concordat/proto/contracts";
-import { cached, current } from "./cache";
+import { current } from "./cache";
 import { gather } from "./load";
 import { isKindOf } from "./presentation";
 import { visit } from "./visit";
 
-/** By role. They are cached because an older node sends the whole source for them. */
+/** By role. */
 export function headerParties(schema: SchemaReply): Promise<Record<string, string>> {
-  const { name = "", version = 0n } = schema.contract ?? {};
-  return cached(["roles", name, `${version}`], () => visit().ledger.roles(schema));
+  return visit().ledger.roles(schema);
 }
 
 export async function contractsSignedByVisitor(): Promise<SchemaReply[]> {

@@ -10,13 +10,11 @@ export type Institution = Partial<Record<Detail, string>>;
 
 /** The gateway's settings of these names. */
 interface SignInPolicy {
-  signed_changes: boolean;
   require_passkey: boolean;
   sign_out_s: number;
 }
 
 const DEFAULT_POLICY: SignInPolicy = {
-  signed_changes: false,
   require_passkey: false,
   sign_out_s: 0,
 };

@@ -100,7 +100,7 @@ test("people are debited before their announced day only if the clerk chooses an
       return Response.json({ exit: 1, output: "", findings: [] });
     };
   });
-  const props = { of: BANK, way: "collect", people: new File([], "people.csv"), proposal: { due: TODAY } };
+  const props = { of: BANK, way: "collect", proposal: { due: TODAY } };
   const proposed = nextJob();
   const screen = show(context, Preview, props);
   assert.equal((await proposed)["as-announced"], "true");

@@ -191,9 +191,9 @@ test("a month's hours are added up, and exactly the agreed hours need no warning
 });
 
 test("a day's hours have a limit, and its other kinds of care must leave a rest", () => {
-  const problem = (hours, others) => read({ hours, care: "nursing", days: { "2026-01-05": { others } } }, SPAN, 960n).problem;
-  assert.equal(problem("16"), undefined);
-  for (const hours of ["0", "16:01"]) assert.match(problem(hours), /more than 0 and at most/);
+  const problem = (hours, others) => read({ hours, care: "nursing", days: { "2026-01-05": { others } } }, SPAN).problem;
+  assert.equal(problem("24"), undefined);
+  for (const hours of ["0", "24:01"]) assert.match(problem(hours), /more than 0 and at most/);
   assert.equal(problem("3", { guidance: "2", transport: "0:59" }), undefined);
   assert.match(problem("3", { guidance: "2", transport: "1" }), /must add up to less/);
 });

@@ -17,8 +17,7 @@ import { accountOf } from "pages/community/member-record";
 import { Sums as MemberSums } from "pages/community/members";
 import { taxesOf } from "pages/community/meter-taxes";
 import { priceOn } from "pages/community/meter-text";
-import { Closing, Energy, Money } from "pages/community/month";
-import { Holdings } from "pages/community/origin";
+import { Energy, Money } from "pages/community/month";
 import { amountsOf, dryRun } from "pages/community/period";
 import { openSteps, unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
@@ -29,7 +28,8 @@ import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
 
 mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-03-31T12:00Z") });
 
-const of = { name: "c", zone: "Europe/Paris", isSeller: true, hasAdjustments: true };
+const of = { name: "c", zone: "Europe/Paris" };
+const POINT = { side: "used", meter: "ann", owner: "ann", since: "0001-01-01", until: "9999-12-31" };
 const vat = (side, vat_cents) => ({ side, vat_cents, net_cents: 5 * vat_cents, vat_pct: 20 });
 const TOTALS = [vat("sales", 2000), vat("sales", 550), vat("purchases", 730)];
 
@@ -230,7 +230,7 @@ test("a person's invoice is listed once, beside its replaced copy and her other 
 test("in a member's documents, her sales lower her debt, and only a debt has a due date", async () => {
   await signInAs("manager");
   const row = (gross, more) => ({ period: "2026-02-01", due: "2026-03-15", gross: eur(gross), ...more });
-  const rows = [row("10.00"), row("-2.00"), row("7.00", { side: "made" }), row("-1.00", { seller: "ann" })];
+  const rows = [row("10.00"), row("-2.00"), row("7.00", { side: "made" }), row("-1.00", { side: "made" })];
   const documents = await Promise.all(rows.map((one) => invoiceOf({ of, party: "ann" }, one)));
   const cells = tableIn(draw(DocumentList, { title: "", documents }));
   assert.deepEqual(cells.map(([, due, amount]) => [amount, due !== ""]), [
@@ -245,15 +245,14 @@ test("a member's plot splits the energy of all her meters into local and the res
   const row = (period, energy, local) => ({ period, energy: wh(energy), local: wh(local) });
   const rows = [row("2026-01-01", 5000, 1200), row("2026-01-01", 1000, 300), row("2026-03-01", 700, 0)];
   const parts = ["2026-01-01", "2026-02-01", "2026-03-01"];
-  const tree = draw(SidePlot, { rows, parts, isByMonth: true, side: "used" });
+  const tree = draw(SidePlot, { rows, parts, side: "used" });
   assert.deepEqual(plotIn(tree), [[1.5, null, 0], [4.5, null, 0.7]]);
 });
 
 test("quarter-hours are missing only on a member's days that are over", async () => {
-  const presence = [["0001-01-01", false], ["2026-03-28", true]].map(([since, inside]) => ({ meter: "ann", since, inside }));
   const daily = [["2026-03-28", 96n], ["2026-03-29", 90n]].map(([day, slots]) => ({ meter: "ann", side: "used", day, slots }));
-  await signInAs("manager", { tables: { member: [{ meter: "ann" }], presence, daily } });
-  const { strips, missing } = await readingsOf({ ...of, isSeller: false }, "2026-03");
+  await signInAs("manager", { tables: { point: [{ ...POINT, since: "2026-03-28" }], daily } });
+  const { strips, missing } = await readingsOf(of, "2026-03");
   // The clocks go forward on the 29th, which has 92 quarter-hours. Today is the 31st.
   const days = strips[0].days.slice(26).map((day) => `${day.state} ${day.missing}`);
   assert.deepEqual(days, ["away 0", "whole 0", "part 2", "none 96", "away 0"]);
@@ -262,9 +261,9 @@ test("quarter-hours are missing only on a member's days that are over", async ()
 
 test("the days to be settled are counted up to yesterday", async () => {
   async function toSettle(...days) {
-    const tables = { member: [{ meter: "ann" }], unsettled: days.map((day) => ({ day })) };
-    await signInAs("manager", { tables, status: async () => ({ clockNs: 0n }) });
-    const steps = await unbilledSteps({ ...of, isSeller: false, hasKeys: true });
+    const tables = { point: [POINT], unsettled: days.map((day) => ({ day })) };
+    await signInAs("manager", { tables });
+    const steps = await unbilledSteps(of);
     return steps.map(({ name, detail }) => `${name} ${detail}`);
   }
   assert.deepEqual(await toSettle("2026-03-30", "2026-03-31"), ["settle Days: 1"]);
@@ -275,12 +274,6 @@ test("a key states the sum of its fixed shares", () => {
   const part = (meter, share) => ({ meter, share: new Amount(`${share} pct`) });
   const parts = [part("a", "12.5000"), part("b", "30.0625"), { meter: "c", rank: 1n }];
   assert.match(textOf(draw(KeyTable, { title: "", rounds: 1n, parts })), /42\.5625% in total/);
-});
-
-test("certificates of origin are added up by account", () => {
-  const tree = draw(Holdings, { of, source: { families: ["held", "claimed"] } });
-  const rows = [{ amounts: [wh(1000), wh(200)] }, { amounts: [wh(500), wh(4000)] }];
-  assert.deepEqual(Object.values(figuresIn(loadedWith(rows, tree))), ["1.5 kWh", "4.2 kWh"]);
 });
 
 test("a meter takes part from `since` until the day before `until`, in each of its spans", async () => {
@@ -297,9 +290,9 @@ test("a meter takes part from `since` until the day before `until`, in each of i
 
 test("a price and a VAT rate apply from their first day, and a meter's rate before its owner's", () => {
   const tariffs = [{ since: "2026-03-01", price: "new" }];
-  const price = (day) => priceOn({ price: "old", tariffs }, day).price;
+  const rows = [{ since: "2026-01-01", price: "old" }, ...tariffs];
+  const price = (day) => priceOn({ tariffs: rows }, day).price;
   assert.deepEqual(["2026-02-28", "2026-03-01"].map(price), ["old", "new"]);
-  const rows = [{ since: "2026-01-01" }, ...tariffs];
   assert.deepEqual(["2026-02-28", "2026-03-01"].map((day) => applyingFrom(rows, day)), [rows, tariffs]);
   const rate = (since, figure) => [{ side: "made", since, rate: new Amount(`${figure} pct`) }];
   const taxes = taxesOf({ side: "made", presence: [] }, rate("2026-03-01", 10), rate("2026-02-01", 20));
@@ -317,14 +310,12 @@ test("a change lies in the past if it begins before today, and concerns the mont
 
 test("a month is not offered for closing on its last day", async () => {
   const daily = (month = "2026-02-01") => [{ meter: "ann", side: "used", day: month, slots: 96n }];
-  await signInAs("manager", { tables: { member: [{ meter: "ann" }], daily }, status: async () => ({ clockNs: 0n }) });
+  await signInAs("manager", { tables: { point: [POINT], daily }, status: async () => ({ clockNs: 0n }) });
   async function isStep(month) {
-    const steps = await Promise.all(openSteps({ ...of, isSeller: false }, month));
+    const steps = await Promise.all(openSteps(of, month));
     return steps.flat().some(({ name, period }) => name === "close" && period === month);
   }
   assert.deepEqual([await isStep("2026-02"), await isStep("2026-03")], [true, false]);
-  const forms = (month) => elementsWith("event", draw(Closing, { of, month, state: { billing: {} } })).length;
-  assert.deepEqual(["2026-02", "2026-03"].map(forms), [1, 0]);
   assert.equal(await dryRun(of, "2026-03"), undefined);
 });
 

@@ -76,7 +76,7 @@ async function recordingOf(context, { requests = 1, current, ends = [], isRecord
     isCurrent: async () => current.shift() ?? assert.fail("the job was run too often"),
   };
   const calls = { onConfirmed: mock.fn(), onChanged: mock.fn(), onDone: mock.fn() };
-  const inner = draw(Recording, { as: visit(), job, label: "Confirm", ...calls, ...props });
+  const inner = draw(Recording, { as: visit(), job, label: "Confirm", ...calls, ...props }).props.children;
   const screen = show(context, inner.type, inner.props);
   async function press() {
     let error;

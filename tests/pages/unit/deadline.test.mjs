@@ -44,7 +44,7 @@ test("a changed term applies to the periods that begin on its day or later", () 
 test("a caregiver is asked for a month's hours from the day after it, for six weeks", async () => {
   await signInAs("bob", { tables: { agreement: [MARCH] } });
   async function deadlines(today) {
-    const standing = { schema, today, openFrom: {}, takesHours: true };
+    const standing = { schema, today, openFrom: {} };
     return (await toSend({ scheme: { care: "c", documents: "d" }, standing })).map(({ due }) => due.day);
   }
   const days = ["2027-03-31", "2027-04-01", "2027-05-12", "2027-05-13"];
@@ -54,13 +54,14 @@ test("a caregiver is asked for a month's hours from the day after it, for six we
 test("she is not asked for hours that she has sent, however many agreements she has", async () => {
   const agreement = Array.from({ length: 250 }, (_, no) => ({ ...MARCH, id: `a${no}` }));
   const sheets = agreement.slice(0, -1).map(({ id }) => ({ agreement: id, since: MARCH.from, lines: [] }));
-  function rows(_, table, _keys, { where }) {
+  function rows(_, table, _keys, { where } = {}) {
     if (table === "agreement") return agreement;
+    if (table === "document") return [];
     assert.ok(where.agreement.length <= 100, "the node's limit");
     return table === "timesheet" ? sheets.filter((it) => where.agreement.includes(it.agreement)) : [];
   }
   await signInAs("bob", { rows });
-  const standing = { schema, today: "2027-04-10", openFrom: {}, takesHours: true };
+  const standing = { schema, today: "2027-04-10", openFrom: {} };
   assert.equal((await toSend({ scheme: { care: "c", documents: "d" }, standing })).length, 1);
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EntryFigures } from "pages/bank/entries";
 import { WithdrawalPage } from "pages/bank/withdrawal";
-import { PeopleField } from "pages/jobs/parts";
+import { MissingList } from "pages/jobs/parts";
 import { loadSite } from "pages/shell/site";
 import { visit } from "pages/shell/visit";
 import { act } from "preact/test-utils";
@@ -34,7 +34,7 @@ async function afterCrash(context, Component, props) {
 }
 
 test("if the stored list cannot be looked up, nobody is asked for a file in its place", async (context) => {
-  const screen = await afterCrash(context, PeopleField, { name: "c people" });
+  const screen = await afterCrash(context, MissingList, { contract: "c" });
   assert.deepEqual(elementsWith("hint", screen), []);
 });
 

@@ -12,7 +12,6 @@ import { latestByPeriod } from "pages/my/home";
 import { linesOfOne } from "pages/my/lines";
 import { daysOf } from "pages/my/metered";
 import { monthsIn } from "pages/my/months";
-import { placeOf, sharesOf } from "pages/my/shares";
 import { figuresOf, lastBillUntil, Prices, rowsOf as summaryRows } from "pages/my/summary";
 import { draw, drawChild, elementsWith, figuresIn, plotIn, propsWith, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
@@ -88,38 +87,11 @@ test("a day that waits for its shares shows its readings, of the quarter-hours t
   assert.deepEqual([sum.energy, sum.local, sum.pending, expected], [wh(55), wh(0), wh(55), 2]);
 });
 
-test("a share is drawn no higher than its reading, and a later correction is stated", () => {
+test("a share is drawn no higher than its reading", () => {
   const tree = today([reading("00:00", 30, wh(10)), reading("00:15", 5, wh(8))]);
-  const shares = new Map([[placeOf("used", +at("00:00")), wh(10)], [placeOf("used", +at("00:15")), wh(8)]]);
-  const [[plot], [note]] = [elementsWith("shares", tree), elementsWith("load", tree)];
-  const [local, rest] = plotIn(draw(plot.type, { ...plot.props, shares }));
+  const plot = elementsWith("readings", tree).find(({ props }) => props.side);
+  const [local, rest] = plotIn(draw(plot.type, plot.props));
   assert.deepEqual([local.slice(0, 2), rest.slice(0, 2)], [[10, 5], [20, 0]]);
-  assert.match(textOf(draw(note.type, { ...note.props, load: { value: shares } })), /your share by -6\.000 Wh/);
-});
-
-test("in the template `solar`, her share is the sum of her cells", async () => {
-  const cells = [["p", "ann", 3], ["q", "ann", 4], ["p", "bob", 50], ["ann", "bob", 2]];
-  const cell = cells.map(([producer, member, energy]) => ({ start: at("00:00"), producer, member, energy: wh(energy) }));
-  await signInAs("ann", { tables: { cell } });
-  const meter = { ...METER, schema: schemaWith(["cell", ["start", "producer", "member"], ["energy"]]) };
-  const shares = await sharesOf(meter, "2026-04-03", []);
-  assert.deepEqual(["used", "made"].map((side) => shares.get(placeOf(side, +at("00:00")))), [wh(7), wh(2)]);
-});
-
-test("without cells, her share is the growth of the day's sum from record to record", async () => {
-  const record = (position, clock, local) => ({
-    position,
-    action: "metering",
-    effects: [
-      ["put", "", "reading", [`${at(clock)}`, "used", "ann"], {}],
-      ["put", "", "daily", ["2026-04-01", "ann", "used", "2026-04-03"], { local }],
-    ],
-  });
-  const records = [record(0n, "00:00", "3 Wh"), record(1n, "00:15", "10 Wh")];
-  await signInAs("ann", { call: async () => ({ at: { size: 2n } }), watch: () => records });
-  const meter = { ...METER, schema: schemaWith(), event: "metering" };
-  const shares = await sharesOf(meter, "2026-04-03", [reading("00:00", 30), reading("00:15", 25)]);
-  assert.deepEqual([...shares.values()], [wh(3), wh(7)]);
 });
 
 test("a quarter's bill is spread by shared energy, or evenly if nothing was shared", async () => {
@@ -184,10 +156,9 @@ test("the home page has one item for each period and side", () => {
   assert.deepEqual(items.map(({ issued, cites }) => [issued, cites]), expected);
 });
 
-test("without an answer of the job, she owes the opposite of her billed accounts", async () => {
-  await signInAs("ann", { balances: { "ar ann": "-12.50", "ap ann": "2.00", "deposits ann": "50.00" } });
-  const families = ["ar", "ap", "deposits"].map((name) => ({ name }));
-  const { open_cents, payments } = await energyDues({ ...schema, families });
+test("without an answer of the job, she owes the opposite of her wallet", async () => {
+  await signInAs("ann", { balances: { "wallet ann": "-10.50", "deposits ann": "50.00" } });
+  const { open_cents, payments } = await energyDues(schema);
   assert.deepEqual([open_cents, payments.map(({ cents }) => cents)], [1050, [1050]]);
 });
 

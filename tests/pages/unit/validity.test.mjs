@@ -34,8 +34,7 @@ async function byDay(ask) {
 
 async function signInWith(tables, events = []) {
   const schema = { ...schemaWith(...Object.keys(tables)), events, terms: [] };
-  const status = async () => ({ clockNs: 0n, level: 1 });
-  await signInAs("bob", { tables, status, roles: async () => ({ office: "office" }), call: async () => ({}) });
+  await signInAs("bob", { tables, roles: async () => ({ office: "office" }), call: async () => ({}) });
   visit().schemas = async () => [schema];
   return schema;
 }

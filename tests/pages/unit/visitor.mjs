@@ -15,7 +15,7 @@ afterEach(() => cache.removeQueries({ queryKey: ["current"] }));
 export function schemaWith(...tables) {
   const named = (names = []) => names.map((name) => ({ name }));
   const tableOf = ([name, keys, fields]) => ({ name, keys: named(keys), fields: named(fields) });
-  return { contract: { name: "c" }, events: [], tables: tables.map((one) => tableOf([one].flat())) };
+  return { contract: { name: "c" }, events: [], families: [], tables: tables.map((one) => tableOf([one].flat())) };
 }
 
 /**
@@ -31,10 +31,11 @@ export async function signInAs(party, { tables = {}, balances = {}, ...calls } =
     },
     balance: async (...account) => balance(...account),
     balances: async (accounts) => accounts.map((account) => balance(...account)),
+    status: async () => ({ clockNs: 0n, level: 5 }),
     ...calls,
   };
   const schemas = async () => [schemaWith(...Object.keys(tables))];
-  Visit.open = async () => ({ party, ledger, schemas, close() {} });
+  Visit.open = async () => ({ party, ledger, schemas, contracts: async () => [], close() {} });
   globalThis.dispatchEvent = () => {};
   // Staff are signed in by their proxy, so no key store is needed.
   globalThis.fetch = async () => Response.json({ nodes: [] }, { headers: { "concordat-staff": party } });

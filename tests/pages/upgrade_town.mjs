@@ -1,18 +1,16 @@
-// What the tests of docs/how-to/operate/upgrade.md share: a community beside the care story of an
-// earlier release, the guide's own commands, and the checks that follow them.
+// Part of upgrade.mjs: two energy communities beside the care story of the previous release, and
+// the checks that follow the upgrade.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "./expect.mjs";
 import { comeBack } from "./journey.mjs";
-import { BUILD, execute, ROOT } from "./lab.mjs";
 import { enrol } from "./released.mjs";
 
-export const [CARE, RECOVERY, SOLAR] = ["rijnstad.pgb", "rijnstad.terugvordering", "solar.roq"];
+export const [CARE, RECOVERY, SOLAR, RETIRED] = ["rijnstad.pgb", "rijnstad.terugvordering", "solar.roq", "solar.old"];
 const inRijnstad = (...names) => names.map((name) => `rijnstad.${name}`);
-export const [PAYER, OFFICE, CITY, COURT] = inRijnstad("betaalkantoor", "zorgkantoor", "gemeente", "rechtbank");
-export const [OFFICER, CITY_OFFICER] = inRijnstad("m14", "m27");
+export const [PAYER, OFFICE] = inRijnstad("betaalkantoor", "zorgkantoor");
 export const [MANAGER, HOUSEHOLD, AUDITOR] = ["roq.office", "solar.roq.m1", "ville.audit"];
 export const [COMMUNITY_IBAN, PRODUCER_IBAN] = ["FR1420041010050500013M02606", "DE89370400440532013000"];
 /** The contracts that have accounts. */
@@ -28,20 +26,9 @@ organiser;Soleil;1 rue Haute;12250;Roquefort;FR00000000001;000000001;;;;${COMMUN
 2;Ferme;5 rue Haute;12250;Roquefort;FR00000000003;000000003;09900000000002;0.12;Exempt;${PRODUCER_IBAN}
 `;
 
-const [PROPOSER, VOTER] = ["ville", "energie"];
-/** The guide's comments, up to a comma, and whose profiles run the commands below them. */
-const RUNNERS = {
-  "One institution": [PROPOSER],
-  "Other institutions": [VOTER],
-  "The care office": [OFFICE],
-  "The city": [CITY],
-  "The court": [COURT],
-  "Each funder": [OFFICE, CITY, PAYER],
-  "A review officer": [OFFICER],
-  "The community's manager": [MANAGER],
-};
+export const [PROPOSER, VOTER] = ["ville", "energie"];
 
-export const lines = (text) => text.split("\n").filter(Boolean).map((line) => JSON.parse(line));
+const lines = (text) => text.split("\n").filter(Boolean).map((line) => JSON.parse(line));
 
 function readings() {
   const rows = ["start;09900000000001 (Wh);09900000000002 (Wh)"];
@@ -49,16 +36,6 @@ function readings() {
     rows.push(`${at.toISOString().slice(0, 19)}+00:00;100;500`);
   }
   return `${rows.join("\n")}\n`;
-}
-
-/** The paragraphs of a section's `sh` blocks. Each begins with a comment that says who runs it. */
-export function commandsOf(heading) {
-  const guide = readFileSync(join(ROOT, "docs/how-to/operate/upgrade.md"), "utf8");
-  const section = guide.split(/^##+ /m).find((text) => text.startsWith(heading));
-  const blocks = [...section.matchAll(/^( *)```sh\n(.*?)^ *```$/gms)];
-  assert.ok(blocks.length > 0, `"${heading}" has commands`);
-  const paragraphs = blocks.flatMap(([, indent, text]) => text.replace(new RegExp(`^${indent}`, "gm"), "").split("\n\n"));
-  return paragraphs.map((text) => text.replaceAll("/usr/share/concordat", ROOT));
 }
 
 /** The lab of `deploy/demo care` in the release `old`. */
@@ -84,7 +61,7 @@ export class Installation {
     return this.stage.path("ville/gateway/directory", ...parts);
   }
 
-  // ---- with the earlier release ----
+  // ---- with the previous release ----
 
   before(...args) {
     return this.old.run(this.stage, ...args);
@@ -106,17 +83,21 @@ export class Installation {
     writeFileSync(this.stage.path("profile.json"), JSON.stringify(profile));
   }
 
-  /** `store` puts the member list, a file, into the directory. */
-  billCommunity(store) {
-    this.register(MANAGER);
-    this.before("community", "new", "roq", "--no-key", "--country=FR", "--zone=UTC", `--effective=${MONTH}-01`, "--title=Soleil");
-    this.before("proposal", "new", "contract", "roq/roq.rules");
+  /** Bills a month. `options` are further ones of `community new`. */
+  billCommunity(contract, ...options) {
+    const name = contract.split(".")[1];
+    const manager = `${name}.office`;
+    this.register(manager);
+    this.before("community", "new", name, "--no-key", "--country=FR", "--zone=UTC", `--effective=${MONTH}-01`, "--title=Soleil", ...options);
+    this.before("proposal", "new", "contract", `${name}/${name}.rules`);
     const list = this.stage.scratch("members.csv", MEMBERS);
     const curves = this.stage.scratch("readings.csv", readings());
-    store(list);
-    this.beforeAs(MANAGER, "community", "import", "members", SOLAR, list);
-    this.beforeAs(MANAGER, "community", "import", "readings", SOLAR, curves, "--points", list, "--as", MANAGER);
-    this.beforeAs(MANAGER, "community", "close", SOLAR, MONTH);
+    this.beforeAs(manager, "community", "import", "members", contract, list);
+    this.beforeAs(manager, "directory", "store", contract, list, "--register");
+    this.beforeAs(manager, "community", "import", "readings", contract, curves, "--points", list, "--as", manager);
+    if (contract === RETIRED) this.beforeAs(manager, "submit", contract, "close", `--arg=period=${MONTH}-01`, "--as", manager);
+    else this.beforeAs(manager, "community", "close", contract, MONTH);
+    this.beforeAs(manager, "invoice", "write", contract, MONTH, "--out", this.stage.scratch(name));
   }
 
   appointAuditor(templates) {
@@ -139,28 +120,11 @@ export class Installation {
     };
   }
 
-  // ---- the guide ----
+  // ---- the upgrade ----
 
-  /** Runs each paragraph, and votes on what it has proposed. Returns all that they have printed. */
-  async follow(paragraphs) {
-    const { stage } = this;
-    let printed = "";
-    for (const script of paragraphs) {
-      const [, comment] = /^# (.*)/.exec(script);
-      const runners = RUNNERS[comment.split(",")[0]];
-      assert.ok(runners, `who is "${comment}"?`);
-      for (const who of runners) {
-        const env = { TZ: "Europe/Amsterdam", CONCORDAT_PROFILE: this.profileOf(who), PATH: `${BUILD}/cli:${process.env.PATH}` };
-        const output = await execute("bash", ["-ec", `exec 2>&1\n${script}`], { cwd: stage.path(), env });
-        console.log(`--- ${who}: ${script.trim()}\n${output.slice(-1500)}`);
-        printed += output;
-      }
-      if (script.includes("proposal new")) await this.#vote();
-    }
-    return printed;
-  }
-
-  async #vote() {
+  /** One institution runs the command, and another votes for what it has proposed. */
+  async adopt(...args) {
+    await this.stage.run(...args, this.as(PROPOSER));
     const open = async () => lines(await this.stage.run("proposal", "list", "--json", this.as(VOTER))).map(({ number }) => number);
     const numbers = await open();
     assert.ok(numbers.length > 0, "one institution's key is no majority");
@@ -185,13 +149,6 @@ export class Installation {
 
   async quanta(account) {
     return Number((await this.stage.json("account", "show", account, this.as(AUDITOR))).quanta);
-  }
-
-  /** Fails unless every version of every contract with a retention floor reads the register. */
-  async checkHoldsCount() {
-    const { unprotected } = await this.stage.json("retention", "hold", HOUSEHOLD, "--grounds=114", this.as(MANAGER));
-    assert.deepEqual(unprotected, []);
-    this.stage.ok("a hold counts in every contract");
   }
 
   async passkeysSignIn({ mother, officer }) {
@@ -236,6 +193,6 @@ export class Installation {
     const { args, file } = this.transfers(contract);
     await this.stage.run(...args, this.as(party));
     assert.ok(readFileSync(file(), "utf8").includes(iban));
-    this.stage.ok(`${contract} pays an account of the old list at once`);
+    this.stage.ok(`${contract} pays an account of its stored list at once`);
   }
 }
