@@ -311,6 +311,8 @@ static const struct {
     {"verify.js", "04971689f3df62db6f8d4970551247fa94c11940e92dbb455c341df8e764a145"},
     {"verify.js", "fa4cb4fdd93f5d56697b356723ee564af664101ded7da77cdfdae9b778a46b3b"}, /* 0.3 */
     {"view.js", "0f538e2b6cbe824fa2bfbc7003ea551da17d3b93ae9977311e270eb666edfb26"},   /* to 0.3 */
+    {"verify.js", "585d71997c84589d3c746c811485e28827d3afbc0c0a331a12a73d94eec07d48"}, /* 0.6 */
+    {"view.js", "8b26a19b95916e8acb6db2cf33a658878ab5b5808150141fd3de5fa3ffd69322"},   /* 0.6 */
 };
 
 static bool is_former(const struct exporting *x, const char *name, const char *path)

@@ -147,7 +147,8 @@ def found(desks):
                   f" --officer anna --no-passphrase{parties}")
         mail(desk, f"founding/{desk.name}-founder.json", [first])
     first.must("concordat founding join founding/ville-founder.json energie-founder.json"
-               f" social-founder.json --zone Europe/Paris --contract {first.contracts}/solar.rules")
+               f" social-founder.json --zone Europe/Paris"
+               f" --contract {first.contracts}/community.rules")
     mail(first, "genesis.bin", desks)
     for desk in desks:
         desk.must("concordat founding sign genesis.bin --yes")
@@ -174,7 +175,7 @@ def wait_well(desks, seconds=60):
 
 def check_bill(manager):
     """2,976 slots of 100 Wh at 0.12 EUR/kWh cost 35.712 EUR before fee and VAT."""
-    manager.must("concordat invoice write solar.roquefort 2026-07 --member c01 --csv c01.csv")
+    manager.must("concordat invoice write solar.community 2026-07 --member c01 --csv c01.csv")
     lines = manager.must("cat c01.csv && rm c01.csv")
     check("35.71" in lines, f"the month is billed:\n{lines}")
 
@@ -184,20 +185,20 @@ def settle(ville, energie):
     level = json.loads(ville.must("concordat status --json"))["level"]
     check(level >= 2, f"the ledger is at level {level}")
     for meter, price in (("c01", ""), ("c02", ""), ("p01", " --arg 'price=0.12 EUR/kWh'")):
-        ville.must("concordat submit solar.roquefort admit --as pmo.roquefort"
-                   f" --arg meter={meter} --arg since=2026-07-01{price}")
+        ville.must("concordat submit solar.community admit --as pmo.roquefort"
+                   f" --arg owner={meter} --arg meter={meter} --arg since=2026-07-01{price}")
     with open(os.path.join(energie.home, "july.csv"), "w", encoding="ascii") as f:
         f.write("ts,c01,c02,p01\n" + "".join(f"{start},100,50,200\n" for start in JULY))
-    energie.must("concordat community import readings solar.roquefort july.csv --as enedis")
-    ville.must("concordat submit solar.roquefort close --as pmo.roquefort --arg period=2026-07-01")
+    energie.must("concordat community import readings solar.community july.csv --as enedis")
+    ville.must("concordat community close solar.community 2026-07 --as pmo.roquefort")
     check_bill(ville)
     # An institution reads the accounts of the parties that it has registered.
     ville.must("concordat key new c01 --out c01.key"
                " && concordat party add c01 --key c01.key.pub --as ville.anna")
-    statement = ville.must("concordat statement show 'solar.roquefort/origin[c01]'")
-    check("Wh" in statement, f"a statement: {statement.splitlines()[-1]}")
+    statement = ville.must("concordat statement show 'solar.community/wallet[c01]'")
+    check("EUR" in statement, f"a statement: {statement.splitlines()[-1]}")
     ville.must("concordat ledger get-policy --out policy")
-    ville.must("concordat statement show 'solar.roquefort/origin[c01]'"
+    ville.must("concordat statement show 'solar.community/wallet[c01]'"
                " --prove c01.statement")
     proved = ville.must("concordat-verify statement c01.statement --policy policy")
     check(proved, f"concordat-verify: {proved.splitlines()[0]}")
@@ -264,7 +265,7 @@ def use(desks):
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
                       os.path.join(harness.ROOT, "cli", "audit", "page", "verify.js")),
           "an export has its page")
-    ville.must(f"concordat contract test {ville.contracts}/solar.rules")
+    ville.must(f"concordat contract test {ville.contracts}/transfer.rules")
     note("the delivered contracts are there, and their examples pass")
 
 

@@ -31,7 +31,7 @@ PEOPLE = f"{LISTS}/{MANAGER}.csv"
 SIGNED = ("--directory", "signed")
 SPLIT = ("--directory", "split")
 READINGS = ("community", "import", "readings", "portal.csv", "--print")
-STATEMENT = ("bank", "import", SOLAR, "statement.csv", "--people", PEOPLE, "--dry-run")
+STATEMENT = ("bank", "import", SOLAR, "statement.csv", "--dry-run")
 
 
 def submit(bench, signers, contract, event, **arguments):
@@ -115,7 +115,8 @@ def save_tables(bench, day):
               "--zone=Europe/Warsaw", "--stamped=start", "--meter-id=c01", "--decimal=comma",
               "--save-mapping=portal.yaml")
     Path("statement.csv").write_text(f"Tag;Betrag;Wofür\n{day:%d.%m.%Y};5,00;c01\n")
-    bench.run(*STATEMENT, "--column=date=1", "--column=text=Wofür", "--save-mapping=bank.yaml")
+    bench.run(*STATEMENT, "--people", PEOPLE, "--column=date=1", "--column=text=Wofür",
+              "--save-mapping=bank.yaml")
 
 
 def create(bench, source):
@@ -143,7 +144,9 @@ def issue(bench):
     """Since release 0.4: a registered list, an account that waits, and issued documents."""
     with contextlib.chdir(bench.lab.path("stored")):
         store_list(bench, 3, "--register")
-        check(print_invoices(bench), "invoices are issued")
+        bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
+                  "--member=c01", "--out", Path(bench.folder, "invoices"))
+        check(pdf_hashes("signed"), "invoices are issued")
         store_list(bench, 4)
 
 
@@ -170,21 +173,15 @@ def record(bench, source):
         bench.run("backup", "verify", "backups", "--key=backup.key")
         bench.run("backup", "new", "plain-backups", "--config=../ville/node.yaml")
         mirror(bench, source)
-    return read(bench)
+        people = SIGNED if Path("signed").exists() else ("--people", PEOPLE)
+        booked = bench.json(*STATEMENT, *people, "--mapping=bank.yaml")["booked"]
+    return read(bench) | {"bank mapping": booked}
 
 
 # ---- with either build ----
 
 def pdf_hashes(folder):
     return {hashlib.sha256(path.read_bytes()).hexdigest() for path in Path(folder).rglob("*.pdf")}
-
-
-def print_invoices(bench, *options):
-    """Returns their hashes. The combined PDF is rendered again, so it depends on the system."""
-    out = tempfile.mkdtemp(dir=bench.folder)
-    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
-              "--member=c01", "--out", out, "--pdf", Path(bench.folder, "combined.pdf"), *options)
-    return pdf_hashes(out)
 
 
 def read_signed(bench):
@@ -207,16 +204,13 @@ def read_split(bench):
 
 def read(bench):
     with contextlib.chdir(bench.lab.path("stored")):
-        signed = read_signed(bench)
-        statement = (*STATEMENT[:4], *SIGNED, "--dry-run") if signed else STATEMENT
         proposal = bench.json("proposal", "show", Path("proposal").read_text())
         return {
-            **signed, **read_split(bench),
+            **read_signed(bench), **read_split(bench),
             "backup list": bench.json("backup", "list", "backups"),
             "people list": bench.json("directory", "list-names", SOLAR, "--lists", LISTS,
                                       "--reader", MANAGER),
             "meter mapping": bench.run(*READINGS, "--mapping=portal.yaml").stdout,
-            "bank mapping": bench.json(*statement, "--mapping=bank.yaml")["booked"],
             "template of a proposal": proposal["difference"]["provenance"],
             "document certificate": json.loads(subprocess.check_output([
                 os.path.join(bench.build, "verify", "concordat-verify"), "document", "permit.txt",
@@ -227,13 +221,13 @@ def read(bench):
 
 def upgrade_contracts(bench, said):
     effective = f"--effective={datetime.date.fromtimestamp(said['made']).year + 2}-01-01"
-    rendered = sorted(Path().glob("*.rules"))
+    rendered = [path for path in sorted(Path().glob("*.rules")) if not path.match("solar*")]
     Path("change.yaml").write_text("title: Next version\n")
     for path in rendered:
         bench.run("contract", "new", path.stem, "--replaces", path.name, effective, "--force",
                   "--settings=change.yaml", "--out", os.path.join(bench.folder, "next.rules"))
     check(len(rendered) > len(DEPLOYED), f"{len(rendered)} rendered contracts get a next version")
-    for name in DEPLOYED:
+    for name in sorted(set(DEPLOYED) - {"solar"}):
         lines = bench.lines("proposal", "new", "upgrades", name, effective,
                             "--settings=change.yaml", f"--contract=own.{name}", "--dry-run")
         equal([line["state"] for line in lines], ["ready"], f"own.{name} can be upgraded")
@@ -248,53 +242,21 @@ def continue_backups(bench, said):
               "and so is the next one there")
 
 
-def e_invoices(bench, *options):
-    """Of each, how its number begins, and whether it has a French note and the order number."""
-    out = Path(tempfile.mkdtemp(dir=bench.folder))
-    bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--member=c01", "--xml", out, *options)
-    return {(xml.partition("<rsm:ExchangedDocument>\n<ram:ID>")[2].partition("/")[0],
-             ">PMT<" in xml, ">EJ-7<" in xml)
-            for xml in (path.read_text("utf-8") for path in out.iterdir())}
-
-
-def archived_files():
-    return {path: path.read_bytes() for path in Path("signed").glob("*/issued/**/*.*")}
-
-
-def add_letterhead():
-    folder = Path("signed/.letterhead")
-    folder.mkdir()
-    shutil.copy(Path(harness.ROOT, "apps/city/demo/logo.svg"), folder)
-    (folder / "letterhead.json").write_text(json.dumps({"address": "Mairie", "logo": "logo.svg"}))
-
-
-def reprint_invoices(bench):
-    issued, archived = pdf_hashes("signed"), archived_files()
-    check(issued and archived, "the archive has invoices")
-    add_letterhead()
-    equal(print_invoices(bench), issued, "a reprint returns the files that were issued")
-    check(b"Mairie" in subprocess.check_output(["pdftotext", f"{bench.folder}/combined.pdf", "-"]),
-          "only what is rendered again has the new letterhead")
-    check(archived_files() == archived, "new words and a letterhead reissue nothing")
-    is_french = Path("split").exists()  # since 0.5, which also writes no full stop in a number
-    prefix = SOLAR.replace(".", "-") if is_french else SOLAR
-    equal(e_invoices(bench), {(prefix, is_french, False)}, "their XML keeps its profile")
-    equal(len(issued - print_invoices(bench, "--reissue")), 1,
-          "--reissue replaces only the invoice of the school, whose account has changed")
-    members = Path("members.csv")
-    heading, *rows = members.read_text().splitlines()
-    members.write_text("\n".join([heading + ";order number", *(row + ";EJ-7" for row in rows), ""]))
-    bench.run("directory", "store", SOLAR, members, *SIGNED, f"--owner={MANAGER}")
-    equal(e_invoices(bench, "--reissue"), {(prefix, True, True)},
-          "a reissue has the list's new column, and keeps its number")
-    bench.run("directory", "verify", SOLAR, *SIGNED)
+def save_invoices(bench):
+    out = tempfile.mkdtemp(dir=bench.folder)
+    issued = pdf_hashes("signed")
+    listed = bench.json("directory", "list-documents", SOLAR, "c01", *SIGNED, "--out", out)
+    saved = pdf_hashes(out)
+    check(saved and saved <= issued, f"{len(listed['documents'])} archived invoices are unchanged")
+    refusal = bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, code=2).stderr
+    check("Move from solar to community" in refusal, refusal)
 
 
 def verify(bench, said, has_released_templates):
     """Work continues with each file, once the ledger has moved on."""
     with contextlib.chdir(bench.lab.path("stored")):
         if Path("signed").exists():
-            reprint_invoices(bench)
+            save_invoices(bench)
         if has_released_templates:
             upgrade_contracts(bench, said)
         continue_backups(bench, said)

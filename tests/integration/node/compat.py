@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import time
 
+import fixture_upgrade
 import harness
 import stored_files
 from fixtures import alone, crc32c, read, unpack
@@ -250,6 +251,8 @@ def main(bench, args):
         goes_on(bench, clock, said)
         if "stored" in said:
             stored_files.verify(bench, said, has_released_templates)
+        if os.path.basename(path) not in BETWEEN_RELEASES | OLDER_LAYOUTS:
+            fixture_upgrade.bring_up_to_date(bench, said)
         bench.down()
         later_versions(bench, bench.nodes[0])
         check(not bench.findings(), "no log tells of an internal error")
