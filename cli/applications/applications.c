@@ -6,6 +6,7 @@
 #include "cli/applications/parts.h"
 
 const struct applications APPLICATIONS = {
+    .add_registers = founding_add_registers,
     .show_contract_text = contract_show_text,
     .print_contract_changes = contract_print_changes,
     .offer_hold_roles = hold_seats_offer,

@@ -5,5 +5,6 @@ cli_applications_sources = files(
   'cmd_letter.c',
   'contract_text.c',
   'directory_checks.c',
+  'founding_registers.c',
   'personal_files.c',
 )

@@ -4,6 +4,8 @@
 
 #include "cli/common/applications.h"
 
+err founding_add_registers(const struct given *g, struct genesis *genesis, struct arena *a,
+                           struct errtext *reterr) ERR_MUST_USE;
 int contract_show_text(const struct given *g);
 void contract_print_changes(struct session *s, const struct proposal_shown *p,
                             const struct reader *r);

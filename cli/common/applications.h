@@ -9,7 +9,9 @@
 
 #include "cli/common/command.h"
 
+struct arena;
 struct doctor;
+struct genesis;
 struct profile;
 struct proposal_shown;
 struct reader;
@@ -27,6 +29,10 @@ struct export_lines {
 };
 
 struct applications {
+    /* Adds the contracts that every application uses to a genesis, in the arena. */
+    err (*add_registers)(const struct given *g, struct genesis *genesis, struct arena *a,
+                         struct errtext *reterr);
+
     /* Runs `contract show --text`, and returns its exit code. */
     int (*show_contract_text)(const struct given *g);
 

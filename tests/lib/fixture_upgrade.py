@@ -10,7 +10,6 @@ from harness import check, equal, wait_for
 from stored_files import MANAGER
 
 SINCE_THE_START = ("--repair", "--effective=2000-01-01")
-VERSIONS_MAX = 8
 
 
 def level_of(bench):
@@ -50,14 +49,21 @@ def deploy_registers(bench):
 
 
 def upgrade_delivered_file(bench, name):
-    """Each vote deploys the file of the next release."""
+    """By the commands that the refusal prints: a vote on the file of each release."""
     source = Path(harness.ROOT, "contracts", f"{name}.rules")
     contract, newest = re.search(r"(?m)^contract (\S+) version (\d+)", source.read_text()).groups()
-    for _ in range(VERSIONS_MAX):
-        if any(line["name"] == contract and line["version"] == int(newest)
-               for line in bench.lines("contract", "list")):
-            break
+
+    def version():
+        return max(one["version"] for one in bench.lines("contract", "list")
+                   if one["name"] == contract)
+
+    if version() < int(newest) - 1:
+        refusal = bench.run("proposal", "new", "contract", source, code=1).stderr
+        for path in re.findall(r"concordat proposal new contract (\S+)", refusal)[:-1]:
+            carry(bench, "contract", path)
+    if version() < int(newest):
         carry(bench, "contract", source)
+    equal(version(), int(newest), f"{contract} is the delivered file's version")
     return contract
 
 

@@ -1,6 +1,7 @@
 /* Brings planned versions to the institutions: as one file to sign, or as proposals. */
 #include "apps/care/apply/versions.h"
 
+#include "apps/common/retention/hold_seats.h"
 #include "base/scoped.h"
 #include "cli/common/current_level.h"
 #include "cli/common/measures.h"

@@ -1,5 +1,6 @@
 /* Compares the file's rates, holidays, funders and officers with the rows of the contracts. */
 #include "apps/care/apply/change.h"
+#include "apps/common/retention/hold_seats.h"
 #include "cli/template/values.h"
 #include "input/json_access.h"
 

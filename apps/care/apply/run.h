@@ -14,8 +14,6 @@
 #include "cli/common/law.h"
 #include "cli/governance/version_list.h"
 
-#define HOLDS_CONTRACT "registry.holds"
-
 enum step_state {
     STEP_PLANNED, /* a dry run: this profile would do it */
     STEP_DONE,

@@ -417,29 +417,35 @@ static err plan_contract(struct planner *p, enum care_contract contract)
 }
 
 /* Other services share the directory, so a scheme does not upgrade it. */
-static err warn_of_excluded_guardians(struct planner *p)
+/* A register from the ledger's founding knows no mandates, so guardians could not dispute their
+ * wards' bank accounts. Its events are all dated today, so no earlier day changes. */
+static err admit_guardians(struct planner *p)
 {
     struct run *r = p->run;
+    const struct version_history *h = &p->deployed->history;
     const char *mandates = CARE_TEMPLATES[CONTRACT_MANDATES].used_as;
     struct get_contract_reply *latest = NULL;
     struct template_header header;
     TRY(read_header(p, 0, &latest, &header));
-    if (header.name[0] != '\0' &&
-        template_settings_find(&header.settings, SETTING_USES, mandates) == NULL) {
-        run_warn(r, RUN_TEXT(r,
-                             "guardians cannot confirm or dispute their wards' bank accounts; once "
-                             "the scheme is deployed, run `concordat proposal new upgrades "
-                             "directory --uses %s=%s --effective DATE`",
-                             mandates, r->file->contracts[CONTRACT_MANDATES]));
+    if (header.name[0] == '\0' ||
+        template_settings_find(&header.settings, SETTING_USES, mandates) != NULL) {
+        return err_ok();
     }
-    return err_ok();
+    if (header.edited) {
+        run_report(r, STEP_KEPT, p->name,
+                   "it differs from its template; so that guardians can dispute their wards' bank "
+                   "accounts, let its next version read the scheme's mandates");
+        return err_ok();
+    }
+    TRY(put(p, SETTING_USES, mandates, r->file->contracts[CONTRACT_MANDATES]));
+    return plan_changes(p, setting_day(version_next_date(h, INT32_MIN), &r->arena), latest->text);
 }
 
 static err plan_directory(struct planner *p)
 {
     TRY(open_template(p, "directory", REGISTRY_CONTRACT));
     if (p->deployed != NULL) {
-        return warn_of_excluded_guardians(p);
+        return admit_guardians(p);
     }
     TRY(put(p, SETTING_NAME, "", REGISTRY_CONTRACT));
     TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_MANDATES].used_as,

@@ -8,6 +8,8 @@
 #include "cli/governance/templates.h"
 #include "cli/governance/version_list.h"
 
+#define HOLDS_CONTRACT "registry.holds"
+
 /* The parties that need a role, as arrays of names. */
 struct hold_seats_wanted {
     const json_t *custodians, *archivists;

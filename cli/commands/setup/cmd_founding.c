@@ -9,6 +9,7 @@
 #include "base/hex.h"
 #include "base/scoped.h"
 #include "cli/commands/setup/keygen.h"
+#include "cli/common/applications.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/show.h"
 #include "cli/genesis/found_files.h"
@@ -199,6 +200,9 @@ static err join(const struct given *g, struct genesis_file *ret, struct errtext 
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     err e = found_genesis_join(&parts, &a, &genesis, reterr);
     e = failed(e) ? e : genesis_level_set(g, &genesis, reterr);
+    if (!failed(e) && applications_of(g) != NULL) {
+        e = applications_of(g)->add_registers(g, &genesis, &a, reterr);
+    }
     e = failed(e) ? e : found_genesis_make(&genesis, ret, reterr);
     arena_done(&a);
     return e;
@@ -248,7 +252,8 @@ const struct command FOUNDING_JOIN = {
     INSTITUTIONS_MAX,
     "Build the genesis from all institutions' files (step 2)\n\n"
     "Only one institution runs this step. A ledger has three to seven institutions, of\n"
-    "which a majority runs nodes.",
+    "which a majority runs nodes. With the applications, the genesis also has their\n"
+    "registers, registry.directory and registry.holds.",
     JOIN_OPTIONS,
     "  concordat founding join ville-founder.json energie-founder.json social-founder.json \\\n"
     "      --zone Europe/Paris --contract community.rules\n",
