@@ -18,7 +18,6 @@ enum { FILE_BYTES_MAX = 1 << 30, XML_START_BYTES = 1024 };
 static const struct option OPTIONS[] = {
     {"owner", "PARTY", "only her list and documents; default: those of every party", false},
     {"file", "FILE", "instead, check this bank file or issued document", false},
-    {"people", "FILE", "for a bank file: the people list; default: the stored one", false},
     {"own", "PARTY", "for a bank file: as in `bank export`", false},
     {"accept-lost", NULL, "as the issuer, write off missing and damaged documents", false},
     DIRECTORY_OPTION,
@@ -242,9 +241,8 @@ static err verify(struct directory_command *c)
 
 static int run(const struct given *g)
 {
-    if (!given_has(g, "file") && (given_has(g, "people") || given_has(g, "own"))) {
-        return complain(EXIT_USAGE, "--people and --own need --file; to compare a list, use "
-                                    "`concordat directory store --dry-run`");
+    if (!given_has(g, "file") && given_has(g, "own")) {
+        return complain(EXIT_USAGE, "--own needs --file");
     }
     return directory_command_run(g, g->arguments[0], verify);
 }

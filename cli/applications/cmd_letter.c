@@ -26,7 +26,7 @@ static const struct letter_kind *const KINDS[] = {
 };
 
 static const struct option OPTIONS[] = {
-    {"people", "FILE", "people list (CSV or .xlsx); default: the sender's stored list", false},
+    {"people", "FILE", "for invitations: the list with the addresses (CSV or .xlsx)", false},
     {"to", "PARTY", "only letters to this party", true},
     {"member", "PARTY", "the same as --to", true},
     {"overdue", NULL, "statements only to those with an overdue amount, as a reminder", false},
@@ -46,7 +46,12 @@ static void print_summary(const struct given *g, struct letters *l)
 {
     const size_t count = output_count(l->output);
     const size_t incomplete = l->issuing.notices[ISSUING_INCOMPLETE].count;
-    if (l->unaddressed > 0) {
+    if (l->unaddressed > 0 && !l->issuing.list.found) {
+        complain(EXIT_DONE,
+                 "letters that lack an address: %zu; %s has no stored list here, so store it with "
+                 "`concordat directory store`",
+                 l->unaddressed, l->issuing.issuer);
+    } else if (l->unaddressed > 0) {
         complain(EXIT_DONE, "letters that lack an address: %zu; the people list has none for %s",
                  l->unaddressed, l->first_unaddressed);
     }
@@ -127,7 +132,6 @@ static int open_issuing(const struct given *g, const struct letter_kind *kind, s
         .law = &l->law,
         .role = kind->sender,
         .selector = "--to",
-        .people = given_value(g, "people"),
         .directory = given_value(g, "directory"),
         .only = l->to.count == 1 && !kind->names_others ? l->to.items[0] : NULL,
         .language = l->locale.language,
@@ -175,8 +179,10 @@ static int refuse_kind(struct letters *l)
 static int write_from_ledger(const struct given *g, const struct letter_kind *kind,
                              struct letters *l)
 {
-    if (given_has(g, "from")) {
-        return complain(EXIT_USAGE, "--from is for invitations: put the sender in --people");
+    if (given_has(g, "from") || given_has(g, "people")) {
+        return complain(EXIT_USAGE,
+                        "--from and --people are for invitations; other letters take sender and "
+                        "recipients from the list of `concordat directory store`");
     }
     int code = session_open(g, &l->session);
     if (code != EXIT_DONE) {
@@ -258,7 +264,7 @@ const struct command LETTER_WRITE = {
     2,
     3,
     "Write form letters as PDF, HTML or e-mail\n\n"
-    "Names and addresses come from the people list. Without an output option, only counts\n"
+    "Names and addresses come from the stored list. Without an output option, only counts\n"
     "the letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n"
     "Complete letters are archived, except invitations, and reprints keep their details.\n\n"
     "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -23,7 +22,6 @@ struct loading {
     const struct issuer_list_request *request;
     struct errtext *why;
     struct list_in_force list;
-    bool is_external;      /* --people names a file that is not a stored list */
     const char *recipient; /* only her entry and the issuer's are read; NULL: all */
     struct findings findings;
     struct issuer_list *result;
@@ -31,37 +29,13 @@ struct loading {
 
 /* ---- which file ---- */
 
-static bool stat_stored(const struct folder *folder, const char *owner, struct stat *ret)
-{
-    char name[NAME_MAX + 1];
-    char path[PATH_MAX];
-    snprintf(name, sizeof name, "%s.csv", owner);
-    return folder_find(folder, name, path) && stat(path, ret) == 0;
-}
-
-/* Whose stored list a path is, or "". */
-static void find_path_owner(const struct folder *folder, const char *path, char ret[PARTY_SIZE])
-{
-    struct stat given;
-    struct stat stored;
-    json_auto_t *owners = stored_list_owners(folder);
-    ret[0] = '\0';
-    for (size_t i = 0; i < json_array_size(owners) && stat(path, &given) == 0; i++) {
-        const char *owner = json_string_value(json_array_get(owners, i));
-        if (stat_stored(folder, owner, &stored) && stored.st_dev == given.st_dev &&
-            stored.st_ino == given.st_ino) {
-            snprintf(ret, PARTY_SIZE, "%s", owner);
-        }
-    }
-}
-
 /* A job has the contract's whole folder. Whoever is not the issuer gets her list only for their own
  * documents, which have no more of it than the caller may read. */
 static bool may_use_stored(const struct loading *l)
 {
     const struct issuer_list_request *r = l->request;
     const char *caller = r->law->session->profile.party;
-    if (r->path != NULL || !r->folder->in_job) {
+    if (!r->folder->in_job) {
         return access(r->folder->path, X_OK) == 0;
     }
     return caller != NULL && (strcmp(caller, r->issuer) == 0 ||
@@ -81,33 +55,10 @@ static bool has_history(const struct loading *l)
     return !l->request->folder->in_job || acts_as(l, l->request->issuer);
 }
 
-static err choose_file(struct loading *l)
-{
-    const struct issuer_list_request *r = l->request;
-    if (r->path != NULL) {
-        char owner[PARTY_SIZE];
-        find_path_owner(r->folder, r->path, owner);
-        l->is_external = owner[0] == '\0';
-        if (!l->is_external && !succession_has(&l->list.line, owner)) {
-            return err_fail(l->why, ERR_DENIED,
-                            "this is the people list of %s; documents of %s need her own list",
-                            owner, r->issuer);
-        }
-    }
-    l->result->found = l->is_external ||
-                       (may_use_stored(l) && stored_list_exists(r->folder, l->list.stored.owner));
-    return err_ok();
-}
-
 static bool parse(struct loading *l, struct people *ret)
 {
     people_done(ret);
-    if (l->is_external) {
-        stored_file_read_people(l->result->path, l->request->law->name, ret, &l->findings);
-        people_bind_roles(ret, l->list.stored.header);
-    } else {
-        stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);
-    }
+    stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);
     return l->findings.fault_count == 0;
 }
 
@@ -170,7 +121,7 @@ static err keep_version(struct loading *l)
 static void load_unregistered(struct loading *l)
 {
     const bool wants_all = l->request->only == NULL;
-    if (!wants_all && !l->is_external && l->list.stored.is_indexed && !failed(load_two(l))) {
+    if (!wants_all && l->list.stored.is_indexed && !failed(load_two(l))) {
         return;
     }
     if (parse(l, &l->result->people) && wants_all && failed(keep_version(l))) {
@@ -245,7 +196,7 @@ static void add_unreadable_rows(struct loading *l)
 
 static json_t *load_signed_rows(struct loading *l)
 {
-    if (!l->is_external && l->list.stored.is_indexed) {
+    if (l->list.stored.is_indexed) {
         json_t *missing = json_array();
         people_done(&l->result->people);
         in_force_people(&l->list, &l->result->people, missing);
@@ -283,7 +234,7 @@ static err refuse_differences(const struct loading *l, const json_t *parties)
     return count == 0 ? err_ok()
                       : err_fail(l->why, ERR_CONFLICT,
                                  "the people list is outdated or was edited (people who differ: "
-                                 "%zu); use the current list, or check and sign this one with "
+                                 "%zu); restore the current list, or check and sign this one with "
                                  "`concordat directory store`",
                                  count);
 }
@@ -375,19 +326,18 @@ static err load(struct loading *l)
     TRY(in_force_find(r->law, r->folder, r->issuer, &l->list));
     result->registered = l->list.registration.registered;
     snprintf(result->owner, sizeof result->owner, "%s", l->list.stored.owner);
-    TRY(choose_file(l));
+    result->found = may_use_stored(l) && stored_list_exists(r->folder, l->list.stored.owner);
     if (!result->found) {
         return err_ok();
     }
     l->list.stored.quick = r->only != NULL;
     const err opened = stored_list_open(&l->list.stored);
-    snprintf(result->path, PATH_MAX, "%s", l->is_external ? r->path : l->list.stored.path);
+    snprintf(result->path, PATH_MAX, "%s", l->list.stored.path);
     if (result->registered) {
         TRY(opened);
         TRY(load_registered(l));
     } else {
-        const bool issues = !l->is_external && r->only == NULL && has_history(l);
-        if (issues) {
+        if (r->only == NULL && has_history(l)) {
             TRY(returning_owner_check(&l->list));
         }
         load_unregistered(l);

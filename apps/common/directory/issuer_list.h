@@ -12,10 +12,7 @@
 struct issuer_list_request {
     struct law *law;
     struct folder *folder; /* locked, and left so, if a version is kept */
-    const char *issuer;
-    /* The value of --people. If NULL, the issuer's stored list is used, or else the
-     * predecessor's. */
-    const char *path;
+    const char *issuer;    /* her stored list is used, or else the predecessor's */
     /* If not NULL, the result may have only this party and the issuer. */
     const char *only;
     /* If not NULL, all that the command writes is addressed to this party. */
@@ -25,7 +22,7 @@ struct issuer_list_request {
 
 struct issuer_list {
     struct people people; /* with roles bound; empty unless found */
-    bool found;           /* false: no path, and no stored list */
+    bool found;           /* false: there is no stored list that the caller may use */
     bool registered;
     char path[PATH_MAX];             /* of the file, for messages */
     char owner[PARTY_SIZE];          /* the issuer, or the predecessor whose list this is */
@@ -35,7 +32,7 @@ struct issuer_list {
 };
 
 /* Returns an exit code and prints the reason of a failure: EXIT_USAGE for a file with errors, and
- * EXIT_REFUSED for another party's stored list or a row that differs from the ledger. A missing
+ * EXIT_REFUSED for a row that differs from the ledger. A missing
  * list is no failure. The session stays open. The caller frees *ret either way. */
 int issuer_list_load(const struct issuer_list_request *request, struct issuer_list *ret);
 

@@ -16,7 +16,7 @@
 enum { IBAN_END = 4 };
 
 static const struct option OPTIONS[] = {
-    BANK_LIST_OPTIONS,
+    DIRECTORY_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -53,19 +53,12 @@ struct showing {
 
 /* ---- the list ---- */
 
-static bool is_stored_list_of(const char *path, const char *party, struct arena *a)
-{
-    const char *name = path == NULL ? NULL : strrchr(path, '/');
-    return name != NULL && strcmp(name + 1, arena_printf(a, "%s.csv", party)) == 0;
-}
-
 static int load_list_of(struct showing *s, const char *issuer)
 {
     struct bank_tables *b = &s->tables;
     const struct issuer_list_request request = {.law = &b->law,
                                                 .folder = &b->folder,
                                                 .issuer = issuer,
-                                                .path = b->settings.people,
                                                 .only = s->party,
                                                 .addressee = s->party,
                                                 .dry_run = true};
@@ -85,8 +78,7 @@ static int load_list(struct showing *s)
                         b->law.name);
     }
     const bool is_orderers =
-        bytes_equal(session_text(b->session.profile.party), bytes_text(orderer)) ||
-        is_stored_list_of(b->settings.people, orderer, &b->arena);
+        bytes_equal(session_text(b->session.profile.party), bytes_text(orderer));
     if (b->schema.who_is_party || office.size == 0) {
         return load_list_of(s, orderer);
     }
@@ -223,8 +215,9 @@ static void print_text(struct showing *s, struct dues_cases cases)
     }
     if (is_unknown) {
         complain(EXIT_DONE, "the method depends on %s",
-                 s->list.found ? "a bank file that this directory lacks; ask the office"
-                               : "the people list; give it with --people FILE");
+                 s->list.found
+                     ? "a bank file that this directory lacks; ask the office"
+                     : "the people list; the office stores it with `concordat directory store`");
     }
 }
 
@@ -265,9 +258,7 @@ static int run(const struct given *g)
     if (!name_party_valid(bytes_text(s.party))) {
         return complain(EXIT_USAGE, "PARTY is no name of a party, which has only a-z 0-9 . _ : -");
     }
-    struct bank_settings settings = bank_options_settings(g);
-    settings.needs_people = false; /* only her entry is read */
-    int code = bank_options_open(g, settings, &s.tables);
+    int code = bank_options_open(g, bank_options_settings(g), &s.tables);
     if (code != EXIT_DONE) {
         return code;
     }

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <time.h>
 
-#include "apps/common/directory/stored_file.h"
 #include "apps/common/letters/details.h"
 #include "apps/common/letters/stored_letterhead.h"
 #include "apps/common/people/contacts.h"
@@ -61,7 +60,7 @@ static void resume_interrupt(struct issuing *run)
 
 /* ---- the run ---- */
 
-/* Not an upload, another party's list, or that of a predecessor who has been superseded. */
+/* Not the list of a predecessor who has been superseded. */
 static bool uses_stored_list(struct issuing *run)
 {
     char path[PATH_MAX];
@@ -119,7 +118,6 @@ static int load_list(struct issuing *run)
         const struct issuer_list_request request = {.law = r->law,
                                                     .folder = &run->folder,
                                                     .issuer = run->issuer,
-                                                    .path = r->people,
                                                     .only = r->only,
                                                     .addressee = only_addressee(run),
                                                     .dry_run = !r->writes || is_download};
@@ -127,9 +125,6 @@ static int load_list(struct issuing *run)
         if (code != EXIT_DONE) {
             return code;
         }
-    } else if (r->people != NULL) { /* the oldest energy contracts name no issuer */
-        stored_file_read_people(r->people, r->law->name, &run->list.people, &findings);
-        people_bind_roles(&run->list.people, law_today(r->law));
     }
     contacts_check(&run->list.people, &findings);
     return findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;

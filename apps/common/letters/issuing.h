@@ -25,10 +25,10 @@
 
 struct issuing_request {
     struct law *law;
-    const char *role;               /* of the issuer, in the contract's header */
-    const char *people, *directory; /* paths; NULL: the default */
-    const char *only;               /* the only recipient, if no third party is named; or NULL */
-    const char *selector;           /* the option that selects a recipient: "--to" */
+    const char *role;      /* of the issuer, in the contract's header */
+    const char *directory; /* NULL: the default */
+    const char *only;      /* the only recipient, if no third party is named; or NULL */
+    const char *selector;  /* the option that selects a recipient: "--to" */
     enum rules_language language;
     bool translate; /* the language was requested, so it also applies to reprints */
     bool writes;    /* documents are written. A preview issues nothing */

@@ -230,6 +230,7 @@ int bank_export_command(const struct given *g, void (*check_amounts)(struct law 
     }
     struct bank_settings settings = bank_options_settings(g);
     settings.records = options.batch == NULL && !options.reprint;
+    settings.needs_people = true;
     settings.for_orders = true;
     settings.keeps_version = options.writes;
     int code = bank_options_open(g, settings, &tables);

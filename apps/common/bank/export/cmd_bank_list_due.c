@@ -94,7 +94,6 @@ static int run(const struct given *g)
     }
     struct bank_settings settings = bank_options_settings(g);
     settings.for_orders = true;
-    settings.needs_people = false; /* not for a large contract */
     const int code = bank_options_open(g, settings, &b);
     if (code != EXIT_DONE) {
         return code;

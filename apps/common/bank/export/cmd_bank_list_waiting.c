@@ -16,7 +16,7 @@
 #include "rules/host/lookup.h"
 
 static const struct option OPTIONS[] = {
-    BANK_LIST_OPTIONS,
+    DIRECTORY_OPTION,
     {"no-holds", NULL, "do not say who is on hold; this needs no people list", false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,

@@ -23,7 +23,7 @@
 #include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
-    BANK_LIST_OPTIONS,
+    DIRECTORY_OPTION,
     {"own", "PARTY|IBAN",
      "the statements' account, or the party whose row has it; default:\nthe signer's, or one that "
      "her stored row had before",
@@ -434,6 +434,7 @@ static int open_contracts(const struct given *g, struct bank_account *a, char ib
 {
     struct bank_settings settings = bank_options_settings(g);
     settings.records = true;
+    settings.needs_people = true;
     if (settings.own != NULL && isupper((unsigned char)settings.own[0])) { /* no party's name is */
         const char *fault = iban_parse(settings.own, iban);
         if (fault != NULL) {
@@ -457,7 +458,6 @@ static int open_contracts(const struct given *g, struct bank_account *a, char ib
             return code;
         }
         settings.contract = given_each(g, "with", a->count++);
-        settings.people = NULL;
         settings.shares_account = true;
     }
     return EXIT_DONE;

@@ -3,23 +3,12 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/unsigned.h"
 
-static bool has_option(const struct command *command, const char *name)
-{
-    const struct option *o = command->options;
-    while (o->name != NULL && strcmp(o->name, name) != 0) {
-        o++;
-    }
-    return o->name != NULL;
-}
-
 struct bank_settings bank_options_settings(const struct given *g)
 {
     return (struct bank_settings){.contract = g->arguments[0],
-                                  .people = given_value(g, "people"),
                                   .directory = given_value(g, "directory"),
                                   .own = given_value(g, "own"),
                                   .signer = given_value(g, "as"),
-                                  .needs_people = has_option(g->command, "people"),
                                   .writes_unsigned = unsigned_path(g) != NULL,
                                   .json = g->json};
 }

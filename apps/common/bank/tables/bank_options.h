@@ -5,14 +5,8 @@
 #include "apps/common/bank/tables/bank_tables.h"
 
 /* For option tables. */
-#define BANK_LIST_OPTIONS                                                                          \
-    {"people", "FILE",                                                                             \
-     "people list (party, name, iban, mandate, signed); never sent to a\n"                         \
-     "node; default: the stored list",                                                             \
-     false},                                                                                       \
-        DIRECTORY_OPTION
 #define BANK_PEOPLE_OPTIONS                                                                        \
-    BANK_LIST_OPTIONS,                                                                             \
+    DIRECTORY_OPTION,                                                                              \
     {                                                                                              \
         "own", "PARTY", "party whose row has the contract's bank account; default: the signer",    \
             false                                                                                  \

@@ -403,7 +403,6 @@ static err load_list(struct bank_tables *b, const char *issuer)
     const struct issuer_list_request request = {.law = &b->law,
                                                 .folder = &b->folder,
                                                 .issuer = b->issuer,
-                                                .path = b->settings.people,
                                                 .dry_run = !b->settings.keeps_version};
     const int code = holders_load(&request, &b->holders);
     if (code != EXIT_DONE) {
@@ -418,7 +417,7 @@ err bank_tables_load_people(struct bank_tables *b)
 {
     struct errtext *why = &b->session.why;
     const char *own = find_issuer(b, !b->settings.for_orders);
-    b->issuer = b->settings.people != NULL ? own : find_issuer(b, false);
+    b->issuer = find_issuer(b, false);
     if (b->issuer == NULL) {
         return err_fail(why, ERR_INVALID, "no signer: give --as PARTY");
     }
@@ -433,10 +432,11 @@ err bank_tables_load_people(struct bank_tables *b)
         if (b->settings.shares_account) {
             return err_ok();
         }
-        return err_fail(why, ERR_INVALID,
-                        "%s has no stored list here, so this command needs --people FILE, the list "
-                        "with names and IBANs",
-                        b->issuer);
+        return err_fail(
+            why, ERR_INVALID,
+            "%s has no stored list here, and this command needs its names and IBANs; store it with "
+            "`concordat directory store %s FILE`, or name its folder with --directory",
+            b->issuer, b->law.name);
     }
     if (b->settings.for_orders && !b->holders.source.registered) {
         warn_if_only_others_registered(b);

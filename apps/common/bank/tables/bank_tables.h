@@ -40,7 +40,6 @@ struct bank_tables_batch {
 struct bank_settings {
     const char *contract;
     /* Each may be NULL. */
-    const char *people;    /* path of the people list */
     const char *directory; /* see folder_open */
     const char *own;       /* whose row has the contract's account; default: the signer */
     const char *signer;    /* default: the party that the contract names */

@@ -1,9 +1,11 @@
 """Unregistered people lists on a ledger without registry.directory."""
 import base64
 import datetime
+import hashlib
 import json
 import os
 import shutil
+import subprocess
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -128,8 +130,8 @@ def foreign_list(office: Office) -> None:
     office.store("--owner", "enedis")
     foreign, before = office.stored.with_name("enedis.csv"), office.files()
     office.restore({path: content for path, content in before.items() if path.stem != OWN})
-    check(f"{OWN} has no stored list" in office.export(code=2).stderr,
-          "another party's list supplies no bank file")
+    check(f"`concordat directory store {SOLAR} FILE`" in office.export(code=2).stderr,
+          "another party's list supplies no bank file, and the refusal names the remedy")
     office.restore(before)
     foreign.unlink()
     foreign.with_suffix(".db").unlink()
@@ -161,6 +163,14 @@ def personal_export(office: Office) -> None:
     office.restore(before)
 
 
+def sign_job(key: Path, name: str, session: str, body: str) -> str:
+    signed = key.with_name("signed-job")
+    signed.write_text(f"concordat/job/v1\n{name}\n{session}\n"
+                      f"{hashlib.sha256(body.encode()).hexdigest()}\n")
+    return subprocess.check_output(["openssl", "pkeyutl", "-sign", "-rawin", "-in", signed,
+                                    "-inkey", key]).hex()
+
+
 def jobs_without_index(office: Office) -> None:
     """With a list as release 0.3.0 left it."""
     before, whole, bench = office.files(), office.with_addresses().read_bytes(), office.bench
@@ -174,7 +184,10 @@ def jobs_without_index(office: Office) -> None:
         def job(name: str, upload: bytes = b"", **options: str) -> Any:
             file = {"role": "list", "name": "a.csv", "content": base64.b64encode(upload).decode()}
             body = {"options": {"contract": SOLAR, **options}, "files": [file] if upload else []}
-            reply = gateway.ask("POST", f"/desk/{name}", headers, json.dumps(body)).json()
+            text = json.dumps(body)
+            signature = sign_job(keys.home / f"{OWN}.key", name, headers["concordat-session"], text)
+            reply = gateway.ask("POST", f"/desk/{name}",
+                                {**headers, "concordat-signature": signature}, text).json()
             assert "exit" in reply, reply
             return reply
 

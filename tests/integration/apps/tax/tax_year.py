@@ -112,6 +112,7 @@ def spring(city):
     city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
+    says(city.run(f"letter write tax-notice {TAX} --people typo.csv", 2), "directory store")
     city.run(f"directory store {TAX} typo.csv --directory typo")
     says(city.run(f"letter write tax-notice {TAX} --directory typo"), "need a valid IBAN")
     city.guide("directory store")
