@@ -259,6 +259,15 @@ def parts_of_a_day(desk: Desk) -> None:
           "the second one counts once")
 
 
+def forget_bank_rows(desk: Desk) -> None:
+    """The contract rejects the events of the rows that must stay."""
+    for table, keys in ("bank_item", ("batch", "who")), ("bank_entry", ("ref",)):
+        for row in desk.bench.lines("row", "list", desk.contract, table):
+            desk.bench.run("submit", desk.contract, f"forget_{table}", "--as", desk.own,
+                           *(f"--arg={name}={key}" for name, key in zip(keys, row["key"])),
+                           code=(0, 1))
+
+
 def old_statements(desk: Desk) -> None:
     """Ann's entry is deleted, and Bob's stays under a hold. A stranger's was never booked."""
     first, floor, day = month(-30), month(-29), datetime.timedelta(1)
@@ -282,7 +291,7 @@ def old_statements(desk: Desk) -> None:
                             "amount": "21 EUR", "reason": "Waived"}),
                 *(("raise_floor", {"kind": kind, "before": str(floor)})
                   for kind in ("readings", "invoices")))
-    desk.bench.run("row", "forget", desk.contract, "--as", desk.own, code=(0, 1))
+    forget_bank_rows(desk)
     unbooked = stray.ref + "#1"
     report = desk.book(both, code=1)
     equal([one["ref"] for one in report["before_floor"]["entries"]],

@@ -3,11 +3,13 @@ import datetime
 import json
 import os
 import pty
+import re
 import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
 
+import contract_versions
 import harness
 from bank_desk import OWN, Desk, ordered
 from bank_files import edit, left, move_account
@@ -26,6 +28,12 @@ on charge(who: party, amount: EUR) signed by office dated day(now, "UTC") {{
   transfer amount from wallet[who] to income
 }}
 """
+# It lacks the table `forgotten`.
+POLICY = """access 1 for version 1
+allow "Floors and counts are public"
+  on table retention_floor, floor_consent, hold_count, retention_count, retention_sweep
+  to everybody
+"""
 
 
 class Club(Desk):
@@ -38,6 +46,13 @@ class Club(Desk):
         for part in ("bank", "--account=wallet"), ("retention",):
             bench.run("contract", "new", source, "--signer=office", "--add", *part)
         edit(source, "= keep_years\n", "= 1\n")
+        text = Path(source).read_text()
+        if "with holds" not in text:
+            Path(source).write_text(re.sub(r"(?s)(include retention\(.*?from clause \d+)",
+                                           r"\1 with holds", text, count=1))
+        Path(source).with_suffix(".access").write_text(POLICY)
+        contract_versions.deploy(bench, "holds", name="registry.holds", effective="2020-01-01",
+                                 parties={"custodian_1": OWN})
         bench.run("contract", "deploy", source)
         self.store()
 
@@ -80,9 +95,12 @@ def first_year(club: Club) -> str:
 
 def after_the_floor(club: Club, batch: str) -> None:
     today = club.go(0)
-    club.submit(OWN, ("place_hold", {"who": "bob"}), ("place_hold", {"who": "dan"}),
-                ("raise_floor", {"kind": "cases", "before": str(today - datetime.timedelta(400))}))
-    club.command("row", "forget", CLUB)
+    for who in "bob", "dan":
+        club.command("retention", "hold", who)
+    floor = today - datetime.timedelta(400)
+    club.submit(OWN, ("raise_floor", {"kind": "cases", "before": str(floor)}))
+    equal(len(list(club.folder.glob("entries/*"))), 1, "the import has noted its account")
+    club.command("retention", "run", "--keep-floors", "--yes")
     equal([row["key"][1] for row in club.bench.lines("row", "list", f"{CLUB}/bank_item")],
           ["bob", "dan"], "only the held people's orders stay, in the places of others")
     report = club.order("--dry-run")
@@ -96,8 +114,6 @@ def after_the_floor(club: Club, batch: str) -> None:
     check(report["ledger"]["balance"] is None and "on table forgotten" in done.stderr,
           "without the sum of the deleted bookings, there is no balance but a remedy")
 
-    equal(len(list(club.folder.glob("entries/*"))), 2, "both imports have noted their account")
-    club.command("directory", "prune", CLUB, "--holds-checked")
     equal([path.name for path in club.folder.glob("entries/*")], [f"{today:%Y-%m}.json"],
           "the notes from before the floor expire")
 
