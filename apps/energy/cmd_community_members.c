@@ -239,8 +239,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
     struct list_import_options options = list_import_options_of(g);
     TRY(law_load(&c->session, g->contract, &c->law));
     TRY(community_require_current(&c->law));
-    options.member_dates = options.member_amounts = options.member_terms =
-        community_is_template(&c->law);
+    options.member_dates = community_is_template(&c->law);
     TRY(list_import_read(&c->law, &options, true, m));
     if (m->by_state && m->findings.fault_count == 0) {
         check_member_list(m, names);

@@ -4,5 +4,4 @@ office_sources += files(
   'record.c',
   'seals.c',
   'sent.c',
-  'series.c',
 )

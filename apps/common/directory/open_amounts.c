@@ -267,14 +267,14 @@ err open_amounts_warn_of_balances(struct session *s, const char *party)
 }
 
 struct meter_search {
-    const char *party, *column;
+    const char *party;
     int32_t until; /* the day after the last of her meters; NO_DAY: she has none */
 };
 
 static void check_meter(void *context, struct table_row *row)
 {
     struct meter_search *search = context;
-    if (strcmp(field_text(row, search->column), search->party) == 0 &&
+    if (strcmp(field_text(row, "owner"), search->party) == 0 &&
         field_day(row, "until") > search->until) {
         search->until = field_day(row, "until");
     }
@@ -343,25 +343,18 @@ json_t *meter_need_day(const struct meter_need *need)
 
 err open_amounts_warn_if_admitted(const struct law *law, const char *party, struct meter_need *ret)
 {
-    /* Of the templates `community` and `solar`. */
-    static const struct {
-        const char *table, *column;
-    } METERS[] = {{"point", "owner"}, {"seat", "meter"}};
     const int32_t today = registry_day(law, time(NULL));
     struct meter_search search = {.party = party, .until = NO_DAY};
-    for (size_t i = 0; i < sizeof METERS / sizeof *METERS; i++) {
-        const struct table_scan scan = {.program = law->programs[0],
-                                        .table = METERS[i].table,
-                                        .view = ROWS_OPTIONAL,
-                                        .on_row = check_meter,
-                                        .ctx = &search};
-        struct rows rows;
-        search.column = METERS[i].column;
-        if (program_has_field(scan.program, scan.table, search.column) &&
-            program_has_field(scan.program, scan.table, "until") &&
-            program_has_field(scan.program, scan.table, "meter")) {
-            TRY(rows_for_each(law->session, &scan, false, &rows));
-        }
+    const struct table_scan scan = {.program = law->programs[0],
+                                    .table = "point", /* of the template `community` */
+                                    .view = ROWS_OPTIONAL,
+                                    .on_row = check_meter,
+                                    .ctx = &search};
+    struct rows rows;
+    if (program_has_field(scan.program, scan.table, "owner") &&
+        program_has_field(scan.program, scan.table, "until") &&
+        program_has_field(scan.program, scan.table, "meter")) {
+        TRY(rows_for_each(law->session, &scan, false, &rows));
     }
     *ret = (struct meter_need){.is_admitted = search.until > today};
     const int32_t last =

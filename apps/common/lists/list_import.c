@@ -204,9 +204,6 @@ static err convert(struct list_import *m, bool members, struct search *s)
     m->argument_count = event_arguments(s->program, m->event, &m->arena, &m->arguments);
     m->admits = admits(m, m->event);
     m->by_state = members && m->admits;
-    /* Released versions of `community import members` read 1.250 as 1.25. */
-    s->options.notation.never_grouped =
-        m->by_state && m->options.decimal == NULL && !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);
     if (m->findings.fault_count <= 0) {
         TRY(list_meters_use_recorded_names(m));
@@ -230,8 +227,6 @@ err list_import_read(struct law *law, const struct list_import_options *options,
                                    .constants = options->constants.items,
                                    .notation = notation,
                                    .member_dates = options->member_dates,
-                                   .member_amounts = options->member_amounts,
-                                   .member_terms = options->member_terms,
                                    .split = options->split}};
     const err e = convert(ret, members, &s);
     if (members && ret->findings.fault_count > 0) {

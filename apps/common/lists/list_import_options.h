@@ -8,15 +8,14 @@
 /* A text is NULL if it was not given. The struct does not own its texts. */
 struct list_import_options {
     const char *path, *event, *batch;
-    const char *dates;                 /* dmy or mdy */
-    const char *decimal;               /* point or comma */
-    struct option_values signers;      /* none: the party that the contract names */
-    struct option_values columns;      /* NAME=HEADING */
-    struct option_values constants;    /* NAME=VALUE, for every event */
-    struct option_values same_people;  /* confirmed party names, or "*" */
-    bool split;                        /* rows that exceed a list argument make several events */
-    bool member_dates, member_amounts; /* see struct list_options */
-    bool member_terms;                 /* likewise */
+    const char *dates;                /* dmy or mdy */
+    const char *decimal;              /* point or comma */
+    struct option_values signers;     /* none: the party that the contract names */
+    struct option_values columns;     /* NAME=HEADING */
+    struct option_values constants;   /* NAME=VALUE, for every event */
+    struct option_values same_people; /* confirmed party names, or "*" */
+    bool split;                       /* rows that exceed a list argument make several events */
+    bool member_dates;                /* see struct list_options */
     bool check;
     bool quiet;          /* no progress */
     bool write_unsigned; /* requests go to a file instead of a node */

@@ -243,11 +243,8 @@ static void add_member_extras(const struct row *header, const struct list_option
     if (!has_field(m, "vat_rate")) { /* the admission takes none, so it is only checked */
         add_extra(header, (struct extra_column){"vat_rate", HEADINGS_VAT_RATE, "pct"}, options, m);
     }
-    for (size_t i = 0; i < MEMBER_TERMS && options->member_terms; i++) {
+    for (size_t i = 0; i < MEMBER_TERMS; i++) {
         add_term(header, &MEMBER_TERM_COLUMNS[i], options, m);
-    }
-    if (!options->member_amounts) {
-        return;
     }
     if (m->members.opening_balance != NO_COLUMN ||
         option_for(options->columns, bytes_text("opening_balance")) != NULL) {
@@ -357,27 +354,20 @@ static bool has_values(const struct list *l, uint32_t column)
     return false;
 }
 
-static void report_unread_term(const struct list *l, const struct list_options *options,
-                               const struct member_term *term, struct bytes heading)
+static void report_unread_term(const struct list *l, const struct member_term *term,
+                               struct bytes heading)
 {
-    if (!options->member_terms && term->needs == NULL) {
-        find_notice(l->findings, NULL, heading,
-                    "these columns are NOT applied; they need version 3 of the community "
-                    "template, so upgrade with `concordat contract new community --replaces`");
-    } else if (options->member_terms && term->needs != NULL &&
-               strcmp(term->needs, "schedule") == 0) {
+    if (term->needs != NULL && strcmp(term->needs, "schedule") == 0) {
         find_notice(l->findings, NULL, heading,
                     "these columns are NOT applied without a column 'Schedule'");
-    } else if (options->member_terms && term->needs != NULL) {
+    } else if (term->needs != NULL) {
         find_notice(l->findings, NULL, heading,
                     "these columns are NOT applied without a day; if they are an allocation key, "
                     "add a column 'Key since', or give --arg key_since=YYYY-MM-DD");
     }
 }
 
-/* Released versions ignored these columns, so the import goes on without them. */
-static void report_unread_amounts(const struct list *l, const struct list_options *options,
-                                  const struct list_mapping *m)
+static void report_unread_amounts(const struct list *l, const struct list_mapping *m)
 {
     for (uint32_t i = 0; i < l->header.count; i++) {
         const struct bytes heading = list_text(&l->header, i);
@@ -387,13 +377,8 @@ static void report_unread_amounts(const struct list *l, const struct list_option
         const char *balance = "balance|saldo|solde|kontostand|guthaben|offener betrag|tegoed";
         const struct member_term *term = member_term_of(heading);
         if (term != NULL) {
-            report_unread_term(l, options, term, heading);
-        } else if (!options->member_amounts &&
-                   (i == m->members.consumer_price || i == m->members.opening_balance)) {
-            find_notice(l->findings, NULL, heading,
-                        "these columns are NOT applied; they need version 2 of the community "
-                        "template, so upgrade with `concordat contract new community --replaces`");
-        } else if (options->member_amounts && list_mapping_extra(m, "opening_balance") == NULL &&
+            report_unread_term(l, term, heading);
+        } else if (list_mapping_extra(m, "opening_balance") == NULL &&
                    (list_text_is(heading, balance) ||
                     list_heading_unit(heading, balance).size > 0)) {
             find_notice(l->findings, NULL, heading,
@@ -437,7 +422,7 @@ void list_mapping_report(const struct list *l, const struct list_options *option
     }
     report_cells_without_heading(l, m);
     if (options->member_dates) {
-        report_unread_amounts(l, options, m);
+        report_unread_amounts(l, m);
     }
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {

@@ -13,10 +13,10 @@ struct list_options {
     const char *const *columns;   /* "ARGUMENT=HEADING"; NULL-terminated, or NULL */
     const char *const *constants; /* "ARGUMENT=VALUE"; likewise */
     struct list_notation notation;
-    bool member_dates;   /* also read the columns `last_day` and `price_since` */
-    bool member_amounts; /* and `consumer_price`, `opening_balance` and `opening_day` */
-    bool member_terms;   /* and MEMBER_TERM_COLUMNS */
-    bool split;          /* more items than a list argument holds become further events */
+    /* Also read the columns of a member list: `last_day`, `price_since`, `consumer_price`,
+     * `opening_balance`, `opening_day` and MEMBER_TERM_COLUMNS. */
+    bool member_dates;
+    bool split; /* more items than a list argument holds become further events */
 };
 
 struct list_field {

@@ -66,7 +66,7 @@ static void check_field(const struct conversion *c, const struct row *row,
     } else if (c->personal && side != METER_ASK && number_blank(text) == (side == METER_PRODUCES)) {
         find_fault(l->findings, LIST_AT(l, row), list_text(row, m->side),
                    "a producer needs a price, and a consumer must have none");
-        if (side == METER_CONSUMES && c->options->member_amounts) {
+        if (side == METER_CONSUMES && c->options->member_dates) {
             find_notice(l->findings, NULL, bytes_of(NULL, 0),
                         "what a consumer pays goes in a column 'Consumer price'");
         }

@@ -1,4 +1,4 @@
-"""Removes from the outbox what `concordat directory prune` has removed from the directory.
+"""Removes from the outbox what `concordat retention run` has removed from the directory.
 
 A lost file looks like a pruned one, so the ledger must agree: a person goes only if it has no entry
 of hers, and a document only if it has no seal.

@@ -48,7 +48,7 @@ static err add_payment(struct bank_export *x, struct bank_file *file, const stru
     char text[SEPA_TEXT_SIZE];
     (void)sepa_text(arena_printf(&b->arena, "%s %s", o->who, file->text), text, sizeof text);
     /* The contract, which dates the invoices, may be a time zone ahead of the ledger. */
-    bank_invoices_cite(b, &x->invoices, o, bank_tables_day_ordered(b, file->batch) + 1, text);
+    bank_invoices_cite(&x->invoices, o, bank_tables_day_ordered(b, file->batch) + 1, text);
     file->payments[file->count++] =
         (struct bank_payment){.pain = {.id = o->id,
                                        .cents = llabs(o->cents),

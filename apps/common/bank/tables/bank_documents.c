@@ -63,10 +63,6 @@ static err read_invoices(struct bank_tables *b, bool old_too, struct bank_docume
                                    .cents = one->cents,
                                    .needs_account = one->payee != NULL && one->cents < 0};
         add(all, d);
-        if (one->serial.seller != NULL) {
-            d.number = series_short_number(&b->arena, one->serial);
-            add(all, d);
-        }
         if (one->reference != NULL && one->reference[0] != '\0') {
             d.number = one->reference;
             add(all, d);

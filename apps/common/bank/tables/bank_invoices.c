@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "apps/common/people/contacts.h"
 #include "base/mem.h"
 #include "input/figures.h"
 #include "input/json_access.h"
@@ -26,18 +25,6 @@ struct reader {
 static struct bytes field_text(const json_t *row, const char *name)
 {
     return session_text(json_get_text_or_null(row, name));
-}
-
-static struct bank_invoice numbered(struct bank_tables *b, const json_t *row, const char *seller)
-{
-    const json_t *no = json_object_get(row, "no");
-    if (seller == NULL || no == NULL) {
-        return (struct bank_invoice){.number = arena_text(&b->arena, field_text(row, "number"))};
-    }
-    const struct serial serial = {b->law.name, arena_text(&b->arena, bytes_text(seller)),
-                                  json_is_string(no) ? strtoll(json_string_value(no), NULL, 10)
-                                                     : json_integer_value(no)};
-    return (struct bank_invoice){.number = series_number(&b->arena, serial), .serial = serial};
 }
 
 static void append(struct bank_invoices *all, struct bank_invoice one)
@@ -83,11 +70,10 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
     const char *side = json_string_value(json_array_get(key, r->side_key));
     const char *party =
         arena_text(&b->arena, session_text(json_string_value(json_array_get(key, r->payer_key))));
-    const char *only = b->settings.only;
-    if (only != NULL && (strcmp(party, only) == 0) == r->as_seller) {
-        return err_ok(); /* an older node does not filter */
+    if (r->as_seller && strcmp(party, b->settings.only) == 0) {
+        return err_ok(); /* it was read as hers already */
     }
-    struct bank_invoice one = numbered(b, row, seller);
+    struct bank_invoice one = {.number = arena_text(&b->arena, field_text(row, "number"))};
     if (!bank_tables_cents(json_object_get(row, "gross"), &one.cents) ||
         !rules_day_parse(field_text(row, "due"), &one.due)) {
         return err_ok(); /* not an invoice in euros */
@@ -307,30 +293,8 @@ static struct run find_settled(const struct item *newest, int64_t cents)
     return (struct run){covered > 0 ? newest : NULL, NULL};
 }
 
-static struct contact listed(struct bank_tables *b, const char *party)
-{
-    const struct contact contact = contacts_find(&b->holders.source.people, party, &b->arena);
-    return contact_clean(&b->arena, &contact);
-}
-
-/* The number with which it was issued, or else will be. */
-static const char *printed_number(struct bank_tables *b, const struct bank_invoice *in)
-{
-    if (in->serial.seller == NULL) {
-        return in->number;
-    }
-    const char *issued = series_issued_number(&b->arena, in->serial, &b->folder);
-    if (issued != NULL) {
-        return issued;
-    }
-    const struct contact seller = listed(b, in->serial.seller);
-    const struct contact issuer = listed(b, b->issuer);
-    return series_new_number(&b->arena, in->serial,
-                             contact_country_or(&b->arena, &seller, &issuer));
-}
-
-void bank_invoices_cite(struct bank_tables *b, const struct bank_invoices *invoices,
-                        const struct match_order *order, int32_t day, char text[SEPA_TEXT_SIZE])
+void bank_invoices_cite(const struct bank_invoices *invoices, const struct match_order *order,
+                        int32_t day, char text[SEPA_TEXT_SIZE])
 {
     static const char MORE[] = " ...";
     const struct item *newest = map_get(&invoices->by_party, bytes_text(order->who));
@@ -341,7 +305,7 @@ void bank_invoices_cite(struct bank_tables *b, const struct bank_invoices *invoi
     for (const struct item *p = run.first; p != NULL && p != run.end; p = p->older) {
         const size_t used = strlen(text);
         const size_t room = SEPA_TEXT_SIZE - used;
-        const char *number = printed_number(b, p->invoice);
+        const char *number = p->invoice->number;
         if (1 + strlen(number) + sizeof MORE > room) {
             snprintf(text + used, room, "%s", room < sizeof MORE ? "" : MORE);
             return;

@@ -2,12 +2,10 @@
 #ifndef APPS_COMMON_BANK_TABLES_BANK_INVOICES_H
 #define APPS_COMMON_BANK_TABLES_BANK_INVOICES_H
 
-#include "apps/common/archive/series.h"
 #include "apps/common/bank/tables/bank_tables.h"
 
 struct bank_invoice {
     const char *number;        /* "" if the table has none */
-    struct serial serial;      /* with a seller: the printed number may be series_short_number */
     const char *reference;     /* what a transfer quotes instead; NULL or "": none */
     const char *payer, *payee; /* NULL stands for the contract's organiser */
     int64_t cents;             /* negative for a correction in the payer's favour */
@@ -45,8 +43,8 @@ const struct bank_charge *bank_invoices_charges(const struct bank_invoices *invo
 
 /* Appends to `text` the numbers of the documents, issued by `day`, that an order settles. It ends
  * in "..." if not all fit. */
-void bank_invoices_cite(struct bank_tables *b, const struct bank_invoices *invoices,
-                        const struct match_order *order, int32_t day, char text[SEPA_TEXT_SIZE]);
+void bank_invoices_cite(const struct bank_invoices *invoices, const struct match_order *order,
+                        int32_t day, char text[SEPA_TEXT_SIZE]);
 
 /* Accepts an all-zero struct. */
 void bank_invoices_done(struct bank_invoices *invoices);

@@ -25,6 +25,40 @@ CITY, PAYER, BOARD = "gemeente.dam", "betaalkantoor", "association.board"
 SIGNERS = (CITY, PAYER, BOARD, "bank.cooperative", "mill", "market.quartier", "pmo.bourg",
            "tax.office", "council.dam", "tax.collector", "bank.gateway")
 
+# It keeps what somebody owes (ar) apart from what she is owed (ap).
+SCHOOL = """rules 1
+contract music.school version 1 effective 2020-01-01
+measure EUR to 0.01
+party office = "pmo.bourg"
+account ar [who: party]: EUR overdraft unlimited
+account ap [who: party]: EUR overdraft unlimited
+account school: EUR overdraft unlimited
+account at_bank: EUR overdraft unlimited
+table bank_item [batch: string(24), who: party]
+    { amount: EUR, state: "open" | "booked" | "withdrawn", ref?: string(40) }
+table bank_entry [ref: string(40)]
+    { who: party, amount: EUR, booked: date, undone: bool, return_code?: string(4) }
+define today(): date = day(now, "Europe/Berlin")
+define bank_is_new(ref: string(40)): bool = !(ref in bank_entry)
+define bank_to_pay(who: party): EUR = balance(ap[who])
+define bank_to_collect(who: party): EUR =
+    -balance(ar[who]) - (who in bank_asked ? bank_asked[who].amount : 0 EUR)
+define bank_final_debt(who: party): EUR = bank_to_collect(who)
+define bank_contested(who: party): EUR = 0 EUR
+on earn(who: party, amount: EUR) signed by office dated today() {
+  clause 1 "Teachers are paid"
+  transfer amount from school to ap[who]
+}
+on charge(who: party, amount: EUR) signed by office dated today() {
+  clause 2 "Pupils pay"
+  transfer amount from ar[who] to school
+}
+include bank(orderer: office, booker: office, at_bank: at_bank, credit: ap, debt: ar,
+    two_accounts: true, collects: true, ways: "collect" | "pay", approver: office, loss: school)
+procedure take_in(ref, who, amount, booked, ordered) { transfer amount from at_bank to ar[who] }
+procedure take_back(was) { transfer was.amount from ar[was.who] to at_bank }
+"""
+
 
 def deploy(bench: Any) -> None:
     folder = os.path.join(harness.ROOT, "contracts")
@@ -32,7 +66,7 @@ def deploy(bench: Any) -> None:
         with open(path, encoding="utf-8") as f:
             if "table bank_entry" in f.read():
                 name = os.path.basename(path).removesuffix(".rules")
-                check(name in (*TEXTS, "community") or name.startswith("solar"),
+                check(name in (*TEXTS, "community"),
                       f"{name} is tried with a bank")
     for name in TEXTS:
         bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
@@ -142,16 +176,15 @@ def local(bench: Any) -> None:
     desk.book(statement, f"--assign={gift}={BOARD}")
 
 
-def set_off(desk: Desk) -> None:
-    """Ann was paid 2 EUR too much, which becomes her debt. Then a payment of 2 EUR comes back."""
-    day = str(desk.day)
-    desk.submit(desk.own, ("cap_credit", {"period": "2026-08-01", "who": "ann", "charge": "3 EUR",
-                                          "value": "3 EUR"}),
-                *(("bank_paid", {"ref": amount, "who": "ann", "amount": amount, "booked": day})
-                  for amount in ("2 EUR", "3 EUR")))
+def set_off(bench: Any) -> None:
+    """Ann owes 2 EUR, whose debit is withdrawn. Then she earns as much."""
+    desk = Desk(bench, "music.school", "pmo.bourg", ["ann"])
+    Path(desk.path("source.rules")).write_text(SCHOOL)
+    bench.run("contract", "deploy", desk.path("source.rules"))
+    desk.submit(desk.own, ("charge", {"who": "ann", "amount": "2 EUR"}))
     [debit] = desk.export("--only", "collect")["batches"]
     desk.bench.run("bank", "withdraw", desk.contract, debit["batch"])
-    desk.submit(desk.own, ("bank_returned", {"ref": "back", "of": "2 EUR", "booked": day}))
+    desk.submit(desk.own, ("earn", {"who": "ann", "amount": "2 EUR"}))
     equal(desk.export("--except", "ann")["set_off"], [], "--except also leaves out her set-off")
     equal(desk.export("--dry-run")["set_off"],
           [{"who": "ann", "amount": "2.00 EUR", "with_order": False}], "a preview shows it")
@@ -424,7 +457,7 @@ def main(bench: Any, _args: object) -> None:
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=SIGNERS)
     deploy(bench)
-    for contract in (market, trigger, local, care, community):
+    for contract in (market, trigger, local, set_off, care, community):
         contract(bench)
     tax(bench, clock)
     bench.auditor()

@@ -143,7 +143,7 @@ static void unclear_units_are_refused(void **state)
 
 static void headings_of_member_lists_are_read_or_refused(void **state)
 {
-    const struct list_options members = {.member_dates = true, .member_terms = true};
+    const struct list_options members = {.member_dates = true};
     check("meter;Prix de vente (EUR/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix de vente\na;0,12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix HT (ct/kWh)\na;12\n", false, "a|0.12 EUR/kWh|");
