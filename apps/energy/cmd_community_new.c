@@ -400,8 +400,7 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  concordat party add %s --key %s.key.pub --as OFFICER\n", s->manager, s->manager);
     }
-    printf("  concordat proposal new contract %s.rules\n", s->name);
-    printf("Ask it whether the ledger has registry.directory, which --register needs.\n\n");
+    printf("  concordat proposal new contract %s.rules\n\n", s->name);
     printf("Fill in %s. To pay VAT, add a row with the number `tax office`.\nAfter the vote:\n",
            list);
     if (has_key) {

@@ -6,9 +6,11 @@ import re
 from pathlib import Path
 
 import harness
+import play_bank
 from harness import check, equal, wait_for
 from stored_files import MANAGER
 
+TAX = "city.tax"
 SINCE_THE_START = ("--repair", "--effective=2000-01-01")
 
 
@@ -48,6 +50,16 @@ def deploy_registers(bench):
         carry(bench, "contract", source)
 
 
+def export_orders(bench, code):
+    """As the tax office does, whose contract every fixture has."""
+    folder = Path(bench.folder, "lists")
+    people = Path(bench.folder, "people.csv")
+    people.write_text(f"party;name;iban\ntax.collector;Tax office;{play_bank.iban('FR', 1)}\n")
+    bench.run("directory", "store", TAX, people, "--owner=tax.collector", "--directory", folder)
+    return bench.run("bank", "export", TAX, "--directory", folder, "--due=2099-01-05", "--dry-run",
+                     code=code)
+
+
 def upgrade_delivered_file(bench, name):
     """By the commands that the refusal prints: a vote on the file of each release."""
     source = Path(harness.ROOT, "contracts", f"{name}.rules")
@@ -64,7 +76,6 @@ def upgrade_delivered_file(bench, name):
     if version() < int(newest):
         carry(bench, "contract", source)
     equal(version(), int(newest), f"{contract} is the delivered file's version")
-    return contract
 
 
 def import_statement(bench, said):
@@ -82,10 +93,17 @@ def import_statement(bench, said):
 
 def bring_up_to_date(bench, said):
     balances = bench.trial_balance()["lines"]
+    is_old = level_of(bench) == 1
+    if is_old:
+        refusal = export_orders(bench, 1).stderr
+        check("`concordat upgrade raise`" in refusal, refusal)
     raise_to_newest(bench)
+    if is_old:
+        for name in "closed_books", "strict_reads":
+            carry(bench, "action", "setting_change", f"--arg=name={name}", "--arg=value=true")
     deploy_registers(bench)
-    tax = upgrade_delivered_file(bench, "tax")
-    print(bench.run("bank", "list-due", tax, code=(0, 1)))
+    upgrade_delivered_file(bench, "tax")
+    print(export_orders(bench, 0))
     if "stored" in said:
         for template in "community", "tax":
             carry(bench, "upgrades", template, "--uses=registry.holds", *SINCE_THE_START)

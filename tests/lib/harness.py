@@ -207,8 +207,8 @@ class Bench:
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
         codes = code if isinstance(code, tuple) else (code,)
         if done.returncode not in codes:
-            raise AssertionError(f"{' '.join(arguments)}: exit {done.returncode}, not {codes}\n"
-                                 f"{done.stdout[-3000:]}{done.stderr[-3000:]}")
+            raise AssertionError(f"{' '.join(map(str, arguments))}: exit {done.returncode}, "
+                                 f"not {codes}\n{done.stdout[-3000:]}{done.stderr[-3000:]}")
         return done
 
     def officer(self, keys="keys", node=None):

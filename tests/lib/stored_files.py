@@ -224,8 +224,10 @@ def upgrade_contracts(bench, said):
     rendered = [path for path in sorted(Path().glob("*.rules")) if not path.match("solar*")]
     Path("change.yaml").write_text("title: Next version\n")
     for path in rendered:
-        bench.run("contract", "new", path.stem, "--replaces", path.name, effective, "--force",
-                  "--settings=change.yaml", "--out", os.path.join(bench.folder, "next.rules"))
+        subprocess.run([bench.cli, "contract", "new", path.stem, "--replaces", path.name, effective,
+                        "--force", "--settings=change.yaml",
+                        "--out", os.path.join(bench.folder, "next.rules")],
+                       check=True, stdout=subprocess.DEVNULL)  # most are on no ledger
     check(len(rendered) > len(DEPLOYED), f"{len(rendered)} rendered contracts get a next version")
     for name in sorted(set(DEPLOYED) - {"solar"}):
         lines = bench.lines("proposal", "new", "upgrades", name, effective,

@@ -251,6 +251,11 @@ def found(folder, secret):
     out = run(*join, cwd=folder)
     doc = json.loads(run("genesis", "show", "genesis.bin", cwd=folder))
     check((doc["level"], doc["strict_reads"]) == (5, True), "the current level, with strict reads")
+    check(sorted(one["name"] for one in doc["contract_texts"]) ==
+          ["registry.directory", "registry.holds", "till.test"], "and with the two registers")
+    check('party trustee = "ledger.ville"' in run(
+        "founding", "show", "genesis.bin", "--contract=registry.directory", cwd=folder),
+        "whose roles belong to the first institution")
     fingerprint = re.search(r"^  ((?:[0-9a-f]{4} ?){8})$", ville, re.M).group(1)
     check(fingerprint in out, "the fingerprint of a file is that of its part of the document")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
