@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { decide } from "./bank_entries.mjs";
@@ -102,7 +103,7 @@ async function compare(stage, { meters }, tables) {
 
 async function receiptOf(stage, page, action) {
   const position = await page.locator("[data-receipt]").last().getAttribute("data-receipt");
-  const reader = action === "metering_day" ? stage.grid : stage.books;
+  const reader = ["metering_day", "settle_day"].includes(action) ? stage.grid : stage.books;
   const { outcome } = await reader.explain(BigInt(position));
   assert.deepEqual([outcome.contract, outcome.action, outcome.end], [PAGE, action, "accepted"]);
 }
@@ -307,7 +308,7 @@ async function correct(stage, page, manager, data) {
   const shown = await cellsOf(page, "community.differ.table");
   assert.deepEqual(shown.map(([, who, ...kwh]) => [who, ...kwh.map(digits)]), [["c02", ...said.map(digits)]]);
   await page.press("community.record.corrections");
-  await receiptOf(stage, page, "metering_day");
+  await receiptOf(stage, page, "settle_day");
   await stage.audit(page, "community-correction");
   await stage.run(...command(file, TWIN, "--as", GRID));
   await manager.sees("community.key.readings", { party: GRID });

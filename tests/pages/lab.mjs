@@ -53,7 +53,7 @@ export class Lab {
     const site = join(PAGES, "served");
     const common = ["--build", BUILD, "--apart", "--gateways", "--pages", site];
     if (story === undefined) await this.#lab("up", ...common, ...quick, ...options);
-    else await this.#runStory(story, ["--pages", release?.site ?? site, ...quick, ...options], zone, release);
+    else await this.#runStory(story, ["--pages", release?.site ?? site, "--set-gateway=job_failover=true", ...quick, ...options], zone, release);
     writeFileSync(this.path("served"), read(join(PAGES, "built")));
   }
 

@@ -29,7 +29,6 @@ NOT_BY_RESIDENTS = {
     "holds": "place lift release",
     "mandates": "enter_custody identify check_card note_death",
     "requests": "ask close decline withdraw",
-    "solar-bill": "set_tariff set_vat",
     "trigger": "count",
 }
 

@@ -18,8 +18,8 @@ def listed(source, name):
 
 
 def events_of_communities():
-    paths = [path for path in ROOT.glob("contracts/**/*.rules")
-             if path.stem in ("community", "solar") and path.parent.name != "src"]
+    paths = [path for path in ROOT.glob("contracts/**/community.rules")
+             if path.parent.name != "src"]
     return {event for path in paths
             for event in re.findall(r"(?m)^on (\w+)", path.read_text("utf-8"))}
 

@@ -19,7 +19,7 @@ enum {
     DAY_S = 86400,
 };
 
-static const char *const CLOSINGS[] = {"close", "close_part", "close_sale", NULL};
+static const char *const CLOSINGS[] = {"close_part", "close_sale", NULL};
 /* They concern the period of their legal date. */
 static const char *const OF_A_DAY[] = {"metering",     "metering_day", "correct", "allocate",
                                        "allocate_day", "settle_day",   "charge",  NULL};

@@ -109,7 +109,7 @@ export function rowsOf(bills: Bill[]) {
   ]);
 }
 
-export function recipientOf({ party, name }: Pick<Bill, "party" | "name">) {
+function recipientOf({ party, name }: Pick<Bill, "party" | "name">) {
   return { name: withName(party), link: <Person party={party} name={name} /> };
 }
 

@@ -17,7 +17,7 @@ import { browserStorage } from "../shell/web-storage";
 import { type Community, NEVER } from "./contract";
 import { closedPeriods, dryRun } from "./period";
 
-const CLOSINGS = ["close", "close_part", "close_sale"];
+const CLOSINGS = ["close_part", "close_sale"];
 /** They concern the month of their legal date. */
 const OF_A_MONTH = ["metering_day", "correct", "allocate", "allocate_day", "settle_day", "charge"];
 /** They concern all months from the day in one of these arguments. */
@@ -53,9 +53,7 @@ const remember = (of: Community, progress: Progress) =>
 
 /** Without effects, so that they enter no access log. */
 async function recordsOf(of: Community, from: number) {
-  const { events } = await visit().ledger.schema(of.name);
-  function read(wanted: string[], requests: boolean, most?: number): Promise<Entry[]> {
-    const actions = wanted.filter((action) => events.some(({ name }) => name === action));
+  function read(actions: string[], requests: boolean, most?: number): Promise<Entry[]> {
     const filter = { contract: of.name, actions, ends: "accepted", fromPosition: from } as const;
     const how = { requests, effects: false, follow: false, skipPruned: true };
     return gather(visit().ledger.watch({ ...filter, ...how }), most);
