@@ -3,6 +3,7 @@ until midnight and the new one afterwards, by command and through a gateway. Rea
 each party has only her own key."""
 import base64
 import datetime
+import hashlib
 import json
 import re
 import subprocess
@@ -96,14 +97,17 @@ class HostedCommunity(Community):
         self.gateway = gateway
         self.job(OLD, "directory-store", store, list=self.people)
 
+    def sign(self, party: str, *lines: str) -> bytes:
+        path = write(self.bench, "signed", "\n".join([*lines, ""]))
+        return subprocess.check_output(["openssl", "pkeyutl", "-sign", "-rawin", "-in", path,
+                                        "-inkey", self.bench.lab.path(f"{party}.key")])
+
     def session(self, party: str) -> str:
         challenge = self.gateway.call("Persons/Challenge", {}).json()["challenge"]
         ledger = json.loads(Path(self.bench.lab.profile).read_text("utf-8"))["ledger_id"]
-        lines = "concordat/session/v1", ledger, "ville/ville", party, "person", challenge, ""
+        signature = self.sign(party, "concordat/session/v1", ledger, "ville/ville", party, "person",
+                              challenge)
         key = self.bench.lab.path(f"{party}.key")
-        signature = subprocess.check_output(
-            ["openssl", "pkeyutl", "-sign", "-rawin", "-inkey", key,
-             "-in", write(self.bench, "challenge", "\n".join(lines))])
         public = subprocess.check_output(["openssl", "pkey", "-in", key, "-pubout", "-outform=DER"])
         return str(self.gateway.call("Persons/Open", {
             "challenge": challenge, "node": "ville/ville", "party": party,
@@ -118,8 +122,11 @@ class HostedCommunity(Community):
             {"role": role, "name": Path(path).name,
              "content": base64.b64encode(Path(path).read_bytes()).decode()}
             for role, path in files.items()]
-        answer = self.gateway.ask("POST", f"/desk/{job}", headers, json.dumps(
-            {"options": {"contract": self.name, **options}, "files": uploads}))
+        body = json.dumps({"options": {"contract": self.name, **options}, "files": uploads})
+        headers["concordat-signature"] = self.sign(
+            party, "concordat/job/v1", job, headers["concordat-session"],
+            hashlib.sha256(body.encode()).hexdigest()).hex()
+        answer = self.gateway.ask("POST", f"/desk/{job}", headers, body)
         assert answer.status == 200 and answer.json()["exit"] == 0, answer.body
         made = {f["name"]: base64.b64decode(f["content"]).decode() for f in answer.json()["files"]}
         for line in made.pop("requests.jsonl", "").splitlines():
