@@ -315,19 +315,17 @@ def at_the_gateway(c, gateway):
         "books-2023-open-amounts.csv"], "the manager downloads the books")
     check("Payment reminder" in text_of(only_pdf(job("letters", manager, kind="statement",
                                                      overdue="true"))), "and the reminders")
-    own = only_pdf(job("statement", member, selection="2023", **{"list-of": c.manager}))
+    own = only_pdf(job("statement", member, selection="2023"))
     check(own == letters(c, "2023", "--member", late)[late], "a member downloads her statement")
-    own = only_pdf(job("statement", member, selection="2024", **{"list-of": c.manager}))
+    own = only_pdf(job("statement", member, selection="2024"))
     check("01/01/2024 Your payment (bank date: 30/12/2023)" in text_of(own),
           "it has both dates of a late entry")
     producer = next(p["party"] for p in books(c)["parties"] if p["being_paid_cents"])
     for party in late, c.party(4), producer:
         session = member if party == late else sign_in(c, gateway, party)
-        equal(case_of("dues", session, **{"list-of": c.manager}), dues(c, party),
+        equal(case_of("dues", session), dues(c, party),
               f"{party} gets the answer of the office")
         equal(case_of("dues-of", manager, party=party), dues(c, party), "and so does the manager")
-    equal({one["method"] for one in case_of("dues", member)["payments"]}, {"unknown"},
-          "without the list, the method is not guessed")
     home = c.home / "member"
     c.bench.run("party", "write-profile", late, "--dir", str(home))
     shutil.copy(c.home / f"{late}.key", home)

@@ -301,19 +301,22 @@ def bill_held_member(c: OldCommunity) -> None:
 
 
 def forget_after_handover(c: OldCommunity) -> None:
-    def kept() -> list[str]:
-        report = json.loads(c.run(NEW, "row", "forget", c.name, "--json", code=(0, 1)).stdout)
-        return [group["reason"] for table in report["tables"] if table["table"] == "daily"
-                for group in table["kept"]]
+    def forget(meter: str, *options: str, code: int = 0) -> str:
+        done = c.run(NEW, "submit", c.name, "forget_daily", "--as", NEW, f"--arg=period={c.first}",
+                     f"--arg=meter={meter}", "--arg=side=used", f"--arg=day={c.first}", *options,
+                     code=code)
+        return str(done.stdout + done.stderr)
 
     change = {"name": c.name, "parties": {"organiser": NEW}}
     upgrade(c.bench, "community", month(0), change, "--repair")
-    [reason] = kept()
-    check("handover" in reason and f"--effective {c.first}" in reason,
-          "the predecessor's readings stay, and `row forget` names the remedy")
+    check("not a custodian" in forget("free.flat", "--dry-run", code=1),
+          "the predecessor's readings stay")
     for _ in range(2):
         upgrade(c.bench, "community", c.first, change, "--repair")
-    equal(kept(), ["under a legal hold"], "after it, only the held member's stay")
+    forget("free.flat")
+    check("under a legal hold" in forget("held.flat", "--dry-run", code=1),
+          "after a repair from their day, only the held member's stay")
+    c.submit(NEW, "forget_interval", start=f"{c.first}T10:00:00Z")
     path = write(c.bench, "old.csv", "start,roof,free.flat,held.flat\n" + "".join(
         f"{c.first}T10:{minute}:00Z,200,200,200\n" for minute in ("00", "15")))
     said = c.run(OLD, "community", "import", "readings", c.name, path, "--as", OLD,

@@ -271,16 +271,14 @@ def mailed(c: Office, gateway: Gateway) -> None:
 def downloads(c: Office, gateway: Gateway) -> None:
     job = functools.partial(run_job, c, gateway)
     member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
-    for what, files in (("a lost original", job("bill", member, NOVEMBER, list_of=c.manager)),
-                        ("no list", job("bill", member, DECEMBER))):
-        text = text_of(only_pdf(files))
-        check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
-              f"with {what}, her copy asks for no payment")
-    first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    text = text_of(only_pdf(job("bill", member, NOVEMBER)))
+    check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
+          "with a lost original, her copy asks for no payment")
+    first = only_pdf(job("bill", member, DECEMBER))
     check(ADDRESS in text_of(first) and b"/ColorSpace /DeviceRGB" in first,
           "a job prints the gateway's address and logo")
     [invoice] = unsent(c)
-    job("statement", member, "", list_of=c.manager)
+    job("statement", member, "")
     equal(len([*c.issued.rglob("statement-*.json")]), 1, "her statement is archived")
     equal(unsent(c), [invoice], "the invoice that she downloads waits, but not her statement")
     subfolders(c)
@@ -410,6 +408,7 @@ def another_ledger(first: Office) -> None:
     try:
         bench.up(3, election_ms=3000, parties=[first.manager])
         second = Office(bench)
+        shutil.rmtree(second.directory)
         second.directory.symlink_to(first.directory)
         second.close(NOVEMBER)
         separate_folders(first, second)
@@ -431,6 +430,7 @@ def separate_folders(first: Office, second: Office) -> None:
     own = first.directory / f"@{ledger[:16]}" / first.contract
     before = files(folder)
     check(not stored(second), "the second ledger does not read the first one's list")
+    second.store()
     sent = second.write(NOVEMBER, "--strict", "--lang=en")
     check("Reissued" not in text_of(only_pdf(sent)), "its invoice of that number is an original")
     check(only_pdf(sent) in files(own).values(), "and is archived in a folder of its own")
@@ -439,7 +439,6 @@ def separate_folders(first: Office, second: Office) -> None:
     check(second.write(NOVEMBER, "--directory", first.directory) == sent,
           "naming the directory finds the same folder")
     (first.directory / ".backup").touch()
-    second.run("directory", "store", second.contract, second.list)
     check(second.lines("directory", "verify", second.contract)[0]["backup"]["configured"],
           "the directory's backup counts for it")
 
@@ -460,7 +459,7 @@ def separate_folders(first: Office, second: Office) -> None:
             mark.write_text(f"{ledger}\n")
             check(stored(first), "a registered list stays in force if another ledger came first")
         else:
-            second.write(NOVEMBER, "--strict")
+            second.store()
             check(own.exists(), "a folder with only an archive stays with its ledger")
         for path, moved in hidden.items():
             moved.rename(path)
@@ -472,15 +471,16 @@ def separate_folders(first: Office, second: Office) -> None:
     fcntl.flock(lock, fcntl.LOCK_EX)
     with ThreadPoolExecutor() as pool:
         try:
-            racing = pool.submit(second.write, NOVEMBER, "--strict")
+            racing = pool.submit(second.store)
             waiter = rf"-> FLOCK .*:{folder.stat().st_ino} "
             harness.wait_for(lambda: re.search(waiter, Path("/proc/locks").read_text()),
                              "the command waits for the unmarked folder")
             mark.write_bytes(before[mark])
         finally:
             os.close(lock)
-        check(only_pdf(racing.result()) in files(own).values(),
-              "a command that loses the race for a folder archives in its own")
+        racing.result()
+    check((own / f"{second.manager}.csv").exists(),
+          "a command that loses the race for a folder stores in its own")
     equal([*files(folder)], [mark], "and leaves nothing in the winner's")
 
 
