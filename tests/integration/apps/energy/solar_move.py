@@ -5,9 +5,10 @@ import json
 from pathlib import Path
 
 import harness
+import meter_files
 import play_bank
 import releases
-from contract_versions import month
+from contract_versions import deploy, month, write
 from harness import check, equal
 from invoice_office import text_of
 from managed_community import Community, meter_id
@@ -187,6 +188,40 @@ def life_in_community(c, old_debits):
     equal(sorted(debts), ["m2", "m3", "supplier"], "and only those without a debit still owe")
 
 
+def from_key_contracts(bench):
+    """Ann owes a fee, and Bob has paid in advance. Members without numbers keep their names."""
+    office = "pmo.roquefort"
+
+    def run(*words, code=0):
+        return bench.run(*words, profile=bench.role(office), code=code)
+
+    def submit(event, **args):
+        run("submit", "energy.bill", event, "--as", office,
+            *(f"--arg={name}={value}" for name, value in args.items()))
+
+    def move(contract, first, code=0):
+        deploy(bench, "community", name=contract, effective=str(first))
+        members = write(bench, "members.csv", "owner;meter\nann;ann.flat\nbob;bob.flat\n")
+        return run("community", "import", "members", contract, members, "--same-person=*",
+                   "--balances-from=energy.bill", code=code).stderr
+
+    for source, name in ("keys", "solar.keys"), ("shares", "solar.shares"), ("bill", "energy.bill"):
+        meter_files.deploy(bench, f"released/0.6/solar-{source}", name, MONTHS[0])
+    submit("set_tariff", code="fee", since=MONTHS[0], fixed="25 EUR")
+    submit("set_vat", code="none", since=MONTHS[0], rate="0 pct", reverse="false")
+    submit("settle", period=MONTHS[0], revision=1, lines=json.dumps([
+        {"no": 1, "kind": "fee", "payer": "ann", "payee": office, "tariff": "fee", "vat": "none"}]))
+    submit("bank_received", ref="advance", who="bob", amount="7 EUR", booked=MONTHS[1])
+    bench.run("contract", "pause", "energy.bill")
+    check("could bill them again" in move("too.early", MONTHS[0], code=2),
+          "a community that begins in a billed month takes no balances")
+    said = move("in.time", MONTHS[1])
+    check("never written" in said and f"ap[{office}] has 25.00 EUR" in said.replace('"', ""),
+          "an unwritten invoice and the organiser's own money are named")
+    equal([json.loads(run("account", "show", f"in.time/wallet[{who}]", "--json").stdout)["quanta"]
+           for who in ("ann", "bob")], [-2500, 700], "a debt and a credit of `solar-bill` move")
+
+
 def main(bench, _args):
     c = Office(bench)
     bench.up(3, election_ms=3000, parties=[c.manager])
@@ -195,6 +230,7 @@ def main(bench, _args):
     dry_runs(c)
     move(c)
     life_in_community(c, debits)
+    from_key_contracts(bench)
 
 
 if __name__ == "__main__":
