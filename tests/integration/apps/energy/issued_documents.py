@@ -430,11 +430,11 @@ def separate_folders(first: Office, second: Office) -> None:
     own = first.directory / f"@{ledger[:16]}" / first.contract
     before = files(folder)
     check(not stored(second), "the second ledger does not read the first one's list")
-    second.store()
+    said = second.run("directory", "store", second.contract, second.list).stderr
     sent = second.write(NOVEMBER, "--strict", "--lang=en")
     check("Reissued" not in text_of(only_pdf(sent)), "its invoice of that number is an original")
     check(only_pdf(sent) in files(own).values(), "and is archived in a folder of its own")
-    check(str(own.relative_to(first.home)) in second.messages, "which the command names")
+    check(str(own.relative_to(first.home)) in said, "which the first command names")
     check(files(folder) == before, "the first ledger's folder is untouched")
     check(second.write(NOVEMBER, "--directory", first.directory) == sent,
           "naming the directory finds the same folder")

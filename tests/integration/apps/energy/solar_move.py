@@ -157,6 +157,9 @@ def move(c):
     equal(c.debts(c.new), c.debts(c.old), "they are those of the old contract")
     check("paused" in c.with_0_6("bank", "export", c.old, f"--due={c.day}", code=1).stderr,
           "which collects nothing more")
+    [dues] = c.lines("dues", "show", c.old, f"{c.old}.m{PUNCTUAL}")
+    equal({one["reason"] for one in dues["cases"][0]["payments"]}, {"paused"},
+          "and announces no debit")
     out = c.home / "copies"
     [found] = c.lines("directory", "list-documents", c.old, f"{c.old}.m1", "--out", out)
     check(any("12.00" in text_of(path.read_bytes()) for path in out.iterdir())
@@ -165,9 +168,11 @@ def move(c):
 
 def life_in_community(c, old_debits):
     back = c.bank.give_back(old_debits[LATE_RETURN], c.day + datetime.timedelta(6))
+    c.bank.receive(back.day, 3600, play_bank.iban("FR", BY_TRANSFER), f"{c.old}.m{BY_TRANSFER}")
     statement = c.statement()
     c.run("bank", "import", c.new, statement, f"--assign={back.ref}={c.new}.m{LATE_RETURN}")
     equal(c.debts(c.new)["m4"], 9600, "a later return is booked in the community")
+    equal(c.debts(c.new)["m3"], 3600, "and so is a transfer that quotes an old invoice")
     c.read(c.run, c.new, MONTHS[2])
     c.run("community", "close", c.new, f"{MONTHS[2]:%Y-%m}")
     debits, done = c.order(c.run, c.new, "collect")
@@ -189,7 +194,7 @@ def life_in_community(c, old_debits):
 
 
 def from_key_contracts(bench):
-    """Ann owes a fee, and Bob has paid in advance. Members without numbers keep their names."""
+    """Ann owes a fee, and Bob has paid too much. Members without numbers keep their names."""
     office = "pmo.roquefort"
 
     def run(*words, code=0):
@@ -210,13 +215,14 @@ def from_key_contracts(bench):
     submit("set_tariff", code="fee", since=MONTHS[0], fixed="25 EUR")
     submit("set_vat", code="none", since=MONTHS[0], rate="0 pct", reverse="false")
     submit("settle", period=MONTHS[0], revision=1, lines=json.dumps([
-        {"no": 1, "kind": "fee", "payer": "ann", "payee": office, "tariff": "fee", "vat": "none"}]))
-    submit("bank_received", ref="advance", who="bob", amount="7 EUR", booked=MONTHS[1])
+        {"no": n, "kind": "fee", "payer": who, "payee": office, "tariff": "fee", "vat": "none"}
+        for n, who in enumerate(["ann", "bob"])]))
+    submit("bank_received", ref="b1", who="bob", amount="32 EUR", booked=MONTHS[1])
     bench.run("contract", "pause", "energy.bill")
     check("could bill them again" in move("too.early", MONTHS[0], code=2),
           "a community that begins in a billed month takes no balances")
     said = move("in.time", MONTHS[1])
-    check("never written" in said and f"ap[{office}] has 25.00 EUR" in said.replace('"', ""),
+    check("never written" in said and f"ap[{office}] has 50.00 EUR" in said.replace('"', ""),
           "an unwritten invoice and the organiser's own money are named")
     equal([json.loads(run("account", "show", f"in.time/wallet[{who}]", "--json").stdout)["quanta"]
            for who in ("ann", "bob")], [-2500, 700], "a debt and a credit of `solar-bill` move")
