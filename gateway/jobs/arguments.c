@@ -17,6 +17,9 @@ enum { VALUES_MAX = JOB_FILES_MAX + 1000 };
 static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)JOB_ARGUMENTS_ARENA_BYTES,
               "each value is kept, and once more as a word");
 
+/* Every job that takes files has this option too. */
+static const struct job_input ENCODING = {"encoding", JOB_WORD, 0};
+
 struct value {
     const struct job_input *input;
     const char *text;
@@ -28,7 +31,7 @@ struct reading {
     struct json_scan scan;
     struct value *values;
     size_t count, files;
-    bool seen[JOB_INPUTS_MAX], has_options, has_files;
+    bool seen[JOB_INPUTS_MAX], has_options, has_files, has_encoding;
     struct upload {
         const char *name;
         const struct job_input *role;
@@ -133,6 +136,15 @@ static err find_input(struct reading *r, struct bytes name, bool file, const str
 {
     char known[400] = "it has none";
     size_t size = 0;
+    if (!file && bytes_equal(name, bytes_text(ENCODING.name)) &&
+        job_takes(r->order->job, JOB_FILE)) {
+        if (r->has_encoding) {
+            return json_scan_fail(&r->scan, "give it once", "'%s' is given twice", ENCODING.name);
+        }
+        r->has_encoding = true;
+        *ret = &ENCODING;
+        return err_ok();
+    }
     for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
         if (in->kind == JOB_PARTY || in->kind == JOB_LISTS || in->kind == JOB_LABELS ||
             (in->kind == JOB_FILE) != file) {
@@ -473,6 +485,7 @@ static char **make_argv(const struct reading *r, bool for_guard)
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         at = (in->flags & mask) == wanted ? put_values(r, in, at) : at;
     }
+    at = for_guard ? at : put_values(r, &ENCODING, at);
     *at++ = arena_printf(r->arena, "--");
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         at = (in->flags & mask) == mask ? put_values(r, in, at) : at;

@@ -30,6 +30,28 @@ async function post(stage, credentials, job, options, list) {
   return { status: response.status, ...(await response.json()) };
 }
 
+/** In Windows-1250, these bytes are "Jiří"; in Windows-1252, "Jiøí". */
+const CZECH = Buffer.from("Partij;Naam\r\ndorp.kantoor;Loket Burenhulp\r\nq1;Ji\xf8\xed Nov\xe1k\r\n", "latin1");
+
+async function otherEncoding(stage, page) {
+  const upload = (name) => page.upload("directory.file", stage.scratch(name, Buffer.concat([CZECH, Buffer.from("q1;Twice\r\n")])));
+  await upload("geannuleerd.csv");
+  await page.press("outbox.cancel");
+  await page.sees("geen UTF-8");
+  await page.upload("directory.file", stage.scratch("praha.csv", CZECH));
+  await page.getByRole("button", { name: /West-Europees\s*Jiøí/ }).waitFor();
+  await step(stage, page, "directory-encoding");
+  await page.press(page.getByRole("button", { name: /Midden-Europees\s*Jiří/ }));
+  await page.sees("Jiří Novák");
+  await upload("later.csv");
+  await page.sees("encoding.kept", { file: "later.csv", encoding: page.t("encoding.central") });
+  await Promise.all([page.waitForEvent("load"), page.press("encoding.forget")]);
+  await upload("later.csv");
+  await page.sees("encoding.question", { file: "later.csv" });
+  await page.press("outbox.cancel");
+  stage.ok("a list in Windows-1250 raises one question, whose answer is kept and can be changed");
+}
+
 async function storing(stage) {
   const page = await stage.signIn("dorp.kantoor", { lang: "nl" });
   await page.press("directory.title");
@@ -42,6 +64,7 @@ async function storing(stage) {
   await step(stage, page, "directory-refused");
   assert.equal(readFileSync((await page.saved("directory.download")).path, "utf8"), LIST);
   stage.ok("the office stores its list; one with errors leaves it as it was");
+  await otherEncoding(stage, page);
 
   assert.match(await page.title(), /Gemeente Zuiderwoude$/);
   const logo = page.locator(".brand img[src='institution.svg']");

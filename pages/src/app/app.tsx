@@ -8,6 +8,7 @@ import { ChangedNotice } from "../outbox/changed";
 import { Outbox } from "../outbox/outbox";
 import { currentPath } from "../shell/address";
 import { purgeDrafts } from "../shell/drafts";
+import { EncodingNotice } from "../shell/encoding";
 import { applyColor, Contact, LegalLinks } from "../shell/institution";
 import { hostName, INSTITUTION_NAMES } from "../shell/institution-names";
 import { Nowhere } from "../shell/layout";
@@ -136,6 +137,7 @@ export function App({ started }: { started: Promise<void> }) {
               {visitor && <SessionWarning />}
               {visitor && <Outbox />}
               {visitor && <ChangedNotice />}
+              {visitor && <EncodingNotice />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
               {isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}
               <Screen menu={menu} />

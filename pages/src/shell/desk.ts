@@ -1,6 +1,7 @@
 /** Has the command do a job at a gateway's desk (docs/reference/job-api.md). */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { type Ledger, Refused, Unavailable } from "concordat";
+import { withEncoding } from "./encoding";
 import type { Finding } from "./findings";
 import { hex } from "./hex";
 import { homeNodes, site } from "./site";
@@ -133,16 +134,11 @@ const answers = new Map<string, number>();
 /** How often a gateway has done this job for the page. */
 export const runCount = (job: string): number => answers.get(job) ?? 0;
 
-/**
- * Runs the job at the first of these nodes' gateways that can. A job's files, options and results
- * hold personal data, so by default it stays within the institution that served this page.
- */
-export async function desk(
+async function run(
   job: string,
   { options = {}, files = [] }: Order,
-  where: { nodes?: string[] } = {},
+  nodes: string[],
 ): Promise<Work> {
-  const { nodes = homeNodes().map(({ name }) => name) } = where;
   const encoded = files.map(async ({ role, file }) => {
     const content = base64Encode(new Uint8Array(await file.arrayBuffer()));
     return { role, name: file.name, content };
@@ -177,4 +173,13 @@ export async function desk(
     if (performance.now() > until) throw new JobUnavailable(away.what, "try again");
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
+}
+
+/**
+ * Runs the job at the first of these nodes' gateways that can. A job's files, options and results
+ * hold personal data, so by default it stays within the institution that served this page.
+ */
+export function desk(job: string, order: Order, where: { nodes?: string[] } = {}): Promise<Work> {
+  const { nodes = homeNodes().map(({ name }) => name) } = where;
+  return withEncoding(order, (encoded) => run(job, encoded, nodes));
 }

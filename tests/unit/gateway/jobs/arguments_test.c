@@ -76,6 +76,7 @@ static void words(void **state)
         {OPTION("member", "c01\\nc02\\n"), START "|--member=c01|--member=c02|--as=lea|--"},
         {OPTION("title", "--profile /a $(b)"), START "|--title=--profile /a $(b)|--as=lea|--"},
         {OPTION("all", "true"), START "|--all|--as=lea|--"},
+        {OPTION("encoding", "windows-1250"), START "|--as=lea|--encoding=windows-1250|--"},
         {OPTION("all", "false"), START "|--as=lea|--"},
         {FILES(
              FILE_OF("a.csv", "meter") "," FILE_OF("r", "registry") "," FILE_OF("é (1)", "meter")),
@@ -93,6 +94,8 @@ static void refusals(void **state)
     static const char *const CASES[][2] = {
         {OPTION("month", "--all"), "begin with a letter"},
         {OPTION("month", ".."), "begin with a letter"},
+        {OPTION("encoding", "UTF-8//IGNORE"), "give letters"},
+        {"{\"options\":{\"encoding\":\"a\",\"encoding\":\"b\"}}", "given twice"},
         {OPTION("month", "a/../../b"), "give letters"},
         {OPTION("month", "a\\nb"), "give letters"},
         {OPTION("member", "a\\n\\nb"), "give letters"},
