@@ -178,12 +178,12 @@ test("a producer's VAT is on energy and excise together", () => {
   });
 });
 
-test("a note shows what it reverses and what was billed before as deductions", () => {
+test("a note shows what it reverses as a deduction", () => {
   const lines = { lines: [line(100_000_000, 1200)], undone: [line(75_000_000, 900)] };
-  const note = { kind: "debit_note", ...lines, net_cents: 300, vat_cents: 60, earlier_cents: 100, gross_cents: 260 };
+  const note = { kind: "debit_note", ...lines, net_cents: 300, vat_cents: 60, gross_cents: 360 };
   const paper = drawChild("document", sales(note));
   const amounts = elementsWith("class", paper).filter(({ props }) => props.class === "figures");
-  assert.deepEqual(amounts.map(textOf), ["€2.60", "€12.00", "-€9.00", "€0.60", "-€1.00"]);
+  assert.deepEqual(amounts.map(textOf), ["€3.60", "€12.00", "-€9.00", "€0.60"]);
   assert.match(textOf(paper), /100\.000 kWh × 0\.12 €\/kWh.*VAT at 20% on €3\.00/);
 });
 
