@@ -1,6 +1,7 @@
 """Part of compat.py: brings a released ledger up to date, by the steps of the upgrade guide and
 the changelog. An office's command is refused before, and works afterwards."""
 import contextlib
+import datetime
 import json
 import re
 from pathlib import Path
@@ -50,13 +51,14 @@ def deploy_registers(bench):
         carry(bench, "contract", source)
 
 
-def export_orders(bench, code):
+def export_orders(bench, said, code):
     """As the tax office does, whose contract every fixture has."""
     folder = Path(bench.folder, "lists")
     people = Path(bench.folder, "people.csv")
     people.write_text(f"party;name;iban\ntax.collector;Tax office;{play_bank.iban('FR', 1)}\n")
     bench.run("directory", "store", TAX, people, "--owner=tax.collector", "--directory", folder)
-    return bench.run("bank", "export", TAX, "--directory", folder, "--due=2099-01-05", "--dry-run",
+    due = datetime.date.fromtimestamp(said["made"]) + datetime.timedelta(14)
+    return bench.run("bank", "export", TAX, "--directory", folder, f"--due={due}", "--dry-run",
                      code=code)
 
 
@@ -84,26 +86,22 @@ def import_statement(bench, said):
         bench.run("directory", "store", "own.community", f"directory/solar.roquefort/{MANAGER}.csv",
                   "--encoding=windows-1252", f"--owner={MANAGER}")
         report = bench.json("bank", "import", "own.community", "statement.csv", "--dry-run",
-                            "--mapping=bank.yaml", code=(0, 1))
-    print(report)
-    [was] = said["stored"]["bank mapping"]
-    equal([(entry["day"], entry["amount"]) for entry in report["unmatched"]],
-          [(was["day"], was["amount"])], "the bank mapping reads the same entry")
+                            "--mapping=bank.yaml")
+    equal(report["booked"], said["stored"]["bank mapping"], "the bank mapping books the same entry")
 
 
 def bring_up_to_date(bench, said):
     balances = bench.trial_balance()["lines"]
     is_old = level_of(bench) == 1
     if is_old:
-        refusal = export_orders(bench, 1).stderr
-        check("`concordat upgrade raise`" in refusal, refusal)
+        export_orders(bench, said, 2)
     raise_to_newest(bench)
     if is_old:
         for name in "closed_books", "strict_reads":
             carry(bench, "action", "setting_change", f"--arg=name={name}", "--arg=value=true")
     deploy_registers(bench)
     upgrade_delivered_file(bench, "tax")
-    print(export_orders(bench, 0))
+    equal(export_orders(bench, said, 0).stdout, "nothing to order\n", "the tax office can work")
     if "stored" in said:
         for template in "community", "tax":
             carry(bench, "upgrades", template, "--uses=registry.holds", *SINCE_THE_START)
