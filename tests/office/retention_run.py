@@ -60,6 +60,11 @@ keep loan[id] {
   dated this.day
   since this.day
 }
+table card [id: int] { day: date }
+on forget_card(id: int) signed by desk dated today() {
+  clause 55 "A card is forgotten by hand"
+  remove card[id]
+}
 """
 LIBRARY_POLICY = """access 1 for version 2
 allow "Floors and counts are public"
@@ -300,10 +305,9 @@ def hand_over_energy(scene):
 
 def deploy_older_texts(scene):
     """The library's first version has no retention, and governs 2027."""
-    for name, court in (OLD, "grid"), ("old.joint", "newcomer"):
-        scene.deploy(name, "mandates", release="released/0.4/",
-                     parties={"council": "founder", "court": court},
-                     terms={"keep_years": 1, "longest_years": 1})
+    scene.deploy(OLD, "mandates", release="released/0.4/",
+                 parties={"council": "founder", "court": "grid"},
+                 terms={"keep_years": 1, "longest_years": 1})
     source = scene.town.folder / "library.rules"
     source.write_text(LIBRARY_TEXT.format(f"1 effective {FIRST_DAY}"))
     scene.council.run("contract", "deploy", source)
@@ -327,19 +331,25 @@ def check_hidden_count(scene):
 def check_older_texts(scene):
     scene.send("founder", LIBRARY, [("lend", {"id": n, "on_day": f"{2026 + n % 100}-06-01"})
                                     for n in (1, 2, 101)])
-    report = scene.run("founder", OLD, "old.joint", LIBRARY, "--yes", "--holds-checked", "--before",
-                       "2028-07-01", codes=(1,))
-    equal(of(report, OLD)["floors"][0]["floor"], "2028-07-01",
-          "a text of 0.4 gets its floor if the profile has all signers, and --before limits it")
-    check("founder and newcomer must sign" in waits(report, "old.joint"), "otherwise it says how")
+    scene.tell("founder", OLD, "place_hold", who="somebody")
+    check(f"{OLD} has legal holds (1), which cannot be copied"
+          in waits(scene.run("founder", LIBRARY, "--yes"), LIBRARY),
+          "a hold in a contract of 0.4 stops the others, and the run names its upgrade")
+    scene.roles["founder"].run("retention", "lift", "somebody")
+    report = scene.run("founder", OLD, LIBRARY, "--yes", "--before", "2028-07-01", codes=(1,))
+    equal(of(report, LIBRARY)["floors"][0]["floor"], "2028-07-01", "--before limits a floor")
+    check(f"--contract {OLD} --uses" in waits(report, OLD) and not of(report, OLD)["floors"],
+          "a text of 0.4 is left alone, and its upgrade is named")
     [problem] = report["problems"]
     check("the sweep of fine stopped" in problem["text"], "a fault is reported, with exit code 1")
-    check(f"row forget {LIBRARY} --dry-run" in problem["text"], "with the way to find the row")
-    again = scene.run("founder", LIBRARY, "--yes", "--holds-checked", "--keep-floors", codes=(1,))
+    check(f"submit {LIBRARY} forget_fine --dry-run" in problem["text"],
+          "with the way to find the row")
+    again = scene.run("founder", LIBRARY, "--yes", "--keep-floors", codes=(1,))
     equal((due(report, LIBRARY, "fine"), due(again, LIBRARY, "fine")), (1, 0),
           "a resumed pass does not count an earlier run's deletions")
     printed = scene.roles["founder"].run("retention", "run", LIBRARY, "--dry-run", codes=(1,))
     check("fine: its sweep stopped" in printed.stdout, "a table that faulted is not shown as done")
+    check("the table card has no sweep" in waits(report, LIBRARY), "nor is one without a sweep")
     equal(scene.keys("founder", LIBRARY, "loan"), [[1], [101]],
           "the other tables go on, and keep the rows of a version without retention")
     check(f"its source that says `effective {FIRST_DAY}`" in waits(report, LIBRARY),
@@ -360,15 +370,17 @@ def check_guards(scene):
     check("but this machine's is" in behind.stderr, "a run refuses a ledger that is a day ahead")
 
 
-def check_handover_without_sweeps(scene):
-    """H4: the forget_ events of the predecessor's days are decided by her version."""
-    report = scene.run("manager", "--yes", "--holds-checked")
-    equal([floor["floor"] for floor in of(report, ENERGY)["floors"]], ["2028-01-01"] * 2,
-          "a community's two floors rise in one run")
-    check("before the handover" in waits(report, ENERGY)
-          and f"--repair --effective {FIRST_DAY}" in waits(report, ENERGY),
-          f"the run names the remedy for a predecessor's rows: {waits(report, ENERGY)}")
-    check("may remain" in notes(report), "a run without sweeps says that it may miss rows")
+def check_without_register(scene):
+    manager = scene.roles["manager"]
+    scene.tell("manager", ENERGY, "place_hold", who="member")
+    report = scene.run("manager", "--yes")
+    check(f"--uses registry.holds={HOLDS} --repair --effective {FIRST_DAY}"
+          in waits(report, ENERGY), f"a run names the upgrade: {waits(report, ENERGY)}")
+    check("where it is no custodian" in waits(report, ENERGY),
+          "a placer that is no custodian of the register is told how to become one")
+    equal(scene.keys("manager", ENERGY, "retention_floor"), [],
+          "no floor rises in a contract that does not read the register")
+    manager.run("retention", "lift", "member")
 
 
 def check_floors_and_holds(scene):
@@ -382,7 +394,7 @@ def check_floors_and_holds(scene):
     equal((preview["holds_copied"], due(preview, CARE, "claim")), (1, 2),
           "a preview counts before the floor rises, and leaves the held claim out")
     check("claims with an overpayment would go: 1" in notes(preview), "it warns of a lost recovery")
-    check("row forget CONTRACT --dry-run" in notes(preview), "it says how to find an open case")
+    check("forget_TABLE --dry-run" in notes(preview), "it says how to find an open case")
     check("stays behind --before 2029-06-01"
           in notes(scene.run("office", REGISTERS, "--dry-run", "--before=2029-06-01")),
           "a day that the period does not allow is not lowered silently")
@@ -550,10 +562,11 @@ def check_parties(scene):
 
 def check_interrupted_sweep(scene):
     manager = scene.roles["manager"]
-    check("does not read registry.holds" in waits(scene.run("manager", "--yes"), ENERGY),
-          "a contract that ignores the register is skipped while that has holds")
-    check("does not read" in manager.run("row", "forget", ENERGY).stdout,
-          "`row forget` keeps its rows too")
+    for kind in "readings", "invoices":
+        scene.tell("manager", ENERGY, "agree_floor", kind=kind, before="2028-01-01")
+    check("does not read registry.holds" in waits(scene.run("manager", "--yes"), ENERGY)
+          and scene.keys("manager", ENERGY, "interval"),
+          "a contract that ignores the register keeps its expired rows")
     scene.council.run("proposal", "new", "upgrades", "community", "--uses", HOLDS, "--effective",
                       scene.town.today + datetime.timedelta(1))
     scene.go(scene.town.today + datetime.timedelta(1))
@@ -590,12 +603,12 @@ def check_listed_people(scene):
     for year in 2031, 2032, 2033:
         scene.go(date(year, 1, 7))
     report = scene.run("manager", "--yes", "--remove-listed")
+    equal([floor["floor"] for floor in of(report, ENERGY)["floors"]], ["2031-01-01"] * 2,
+          "a community's two floors rise in one run")
     equal({one["table"]: one["in_part"] for one in of(report, ENERGY)["tables"] if one["in_part"]},
           {"interval": 1}, "a quarter-hour is reported of which only a held member's reading stays")
     check("only its archivists" in waits(report, ENERGY),
           "no file goes unless the register allows")
-    check("only its archivists" in manager.run("directory", "prune", ENERGY, codes=(1,)).stderr,
-          "nor by `directory prune`")
     scene.council.run("proposal", "new", "upgrades", "holds", "--effective", scene.town.today,
                       "--settings", scene.settings(name=HOLDS, parties={"archivist_3": "manager"}))
     [directory] = of(scene.run("manager", "--yes"), ENERGY)["directories"]
@@ -625,9 +638,9 @@ def main():
         check(erasure["erase"] != [], "a client has requests of her own")
         check_hidden_count(scene)
         check_guards(scene)
-        check_handover_without_sweeps(scene)
-        check_older_texts(scene)
+        check_without_register(scene)
         check_floors_and_holds(scene)
+        check_older_texts(scene)
         check_unread_rows(scene)
         check_files(scene)
         equal(plan_erasure(scene), erasure, "they are still hers once her rows have gone")

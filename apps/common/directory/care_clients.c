@@ -75,8 +75,3 @@ err care_clients_read(const struct law *law, struct care_clients *ret)
     law_done(&care);
     return e;
 }
-
-bool caregivers_are_checked(const struct given *given)
-{
-    return given_has(given, "caregivers-checked") || given_has(given, "holds-checked");
-}

@@ -5,19 +5,12 @@
 
 #include <jansson.h>
 
-#include "cli/common/command.h"
 #include "clients/core/contract_fetch.h"
 
 /* With the list's owner, and the option that overrides it. */
 #define CARE_CLIENTS_UNKNOWN_FORMAT                                                                \
     "there are legal holds, and %s does not read whose caregiver somebody is. Ask the funders "    \
     "to place a hold on each caregiver of a held client, then give %s"
-
-#define CAREGIVERS_CHECKED_OPTION                                                                  \
-    {"caregivers-checked", NULL, "the funders have placed holds on held clients' caregivers", false}
-
-/* --holds-checked says so too, since it vouches for all holds that a profile cannot check. */
-bool caregivers_are_checked(const struct given *given);
 
 struct care_clients {
     json_t *by_caregiver; /* a set of clients for each; the caller frees it */

@@ -10,7 +10,6 @@ office_sources += files(
   'cmd_directory_names.c',
   'cmd_directory_owner.c',
   'cmd_directory_propose.c',
-  'cmd_directory_prune.c',
   'cmd_directory_show.c',
   'cmd_directory_store.c',
   'commitment.c',

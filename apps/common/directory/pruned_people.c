@@ -68,9 +68,8 @@ static bool update(json_t *people, const struct pruned_people *pruned)
     for (size_t i = 0; i < json_array_size(pruned->parties); i++) {
         char key[KEY_SIZE];
         key_of(pruned->owner, json_string_value(json_array_get(pruned->parties, i)), key);
-        json_object_set_new(
-            people, key,
-            json_pack("{si sb}", "day", pruned->today, "needs_readmit", pruned->needs_readmit));
+        json_object_set_new(people, key,
+                            json_pack("{si sb}", "day", pruned->today, "needs_readmit", true));
     }
     return json_array_size(pruned->parties) > 0 || json_object_size(people) != count;
 }

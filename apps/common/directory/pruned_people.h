@@ -20,7 +20,6 @@ struct pruned_people {
     const char *owner;
     const json_t *parties; /* an array */
     int32_t today, floor;
-    bool needs_readmit;
 };
 
 /* Adds them, and drops the entries from before the floor. Needs the folder's lock. CORRUPT, IO. */

@@ -418,9 +418,8 @@ static err remember_people(const struct pruning *p)
     const struct pruning_request *r = &p->request;
     uint64_t now_ns = 0;
     TRY(law_ledger_now(r->law->session, &now_ns));
-    const struct pruned_people pruned = {r->owner, p->people,
-                                         registry_day(r->law, (int64_t)(now_ns / NS_PER_S)),
-                                         r->floor, r->bars_return};
+    const struct pruned_people pruned = {
+        r->owner, p->people, registry_day(r->law, (int64_t)(now_ns / NS_PER_S)), r->floor};
     return pruned_people_record(r->folder, &pruned, &r->law->session->why);
 }
 

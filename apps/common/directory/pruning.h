@@ -28,8 +28,7 @@ struct pruning_request {
     struct folder *folder;
     const char *owner;
     int32_t floor;
-    bool dry_run;     /* then nothing is locked, asked of the register or deleted */
-    bool bars_return; /* a list that has an erased person is refused, and not only warned of */
+    bool dry_run;            /* then nothing is locked, asked of the register or deleted */
     bool caregivers_checked; /* each caregiver of a held client has a hold of her own */
 };
 

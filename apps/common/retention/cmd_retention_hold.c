@@ -1,5 +1,6 @@
-/* concordat retention hold: places a legal hold in the register. Without one, or on request, it
- * places one in each contract that may delete rows without reading the register. */
+/* concordat retention hold: places a legal hold in the register. A ledger that is not upgraded yet
+ * has none, and another institution's earlier programs may delete there. So each contract then gets
+ * a hold of its own, which the first yearly run after the upgrade copies into the register. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
@@ -21,9 +22,6 @@
 static const struct option OPTIONS[] = {
     {"grounds", "TEXT", "a case number, which only you read; needs the register", false},
     {"as", "PARTY", "signer; default: the profile's custodian", false},
-    {"in-contracts", NULL,
-     "also hold her in each contract that does not read the register; she can read those holds",
-     false},
     {"force", NULL, "hold a name that the ledger does not know", false},
     HOLD_REGISTER_OPTION,
     SESSION_OPTIONS,
@@ -167,98 +165,70 @@ static err place_in_register(struct holding *h)
     return err_ok();
 }
 
-/* The register's custodian, if she is among them. NULL if none fits. */
-static const char *choose_placer(const struct holding *h, const json_t *placers)
-{
-    const char *named = given_value(h->given, "as");
-    const char *chosen = NULL;
-    for (size_t i = 0; i < json_array_size(placers); i++) {
-        const char *party = json_string_value(json_array_get(placers, i));
-        const bool preferred = chosen == NULL || strcmp(party, h->custodian) == 0;
-        if (preferred && (named == NULL || strcmp(named, party) == 0)) {
-            chosen = party;
-        }
-    }
-    return chosen;
-}
-
-static err place_own(struct holding *h, struct law *law, const char *placer)
-{
-    TRY(hold_event_submit(
-        (struct hold_event){law, placer, "place_hold", json_pack("{ss}", "who", h->who)}, NULL));
-    add_placed(h, law->name, placer, false);
-    if (!h->holds.found ||
-        rules_program_event_find(law_today(law), bytes_text("share_hold")) == NULL) {
-        return err_ok();
-    }
-    return hold_event_submit(
-        (struct hold_event){law, placer, "share_hold", json_pack("{ss}", "who", h->who)}, NULL);
-}
-
-/* The person and the other custodians read a contract's own hold, and the history keeps it. */
-static bool places_own(const struct holding *h)
-{
-    return !h->holds.found || given_has(h->given, "in-contracts");
-}
-
-static const char *consequence_for(const struct holding *h, bool placed)
-{
-    if (!places_own(h)) {
-        return "so the hold does not count there yet. `retention run` and `row forget` leave those "
-               "rows alone while the register has holds, but a forget_ event that is sent by other "
-               "means deletes hers, and a raise_floor ends her corrections. --in-contracts adds a "
-               "hold there, which she and the other custodians can read for good";
-    }
-    return placed ? "so it has its own hold, which she and its custodians read"
-                  : "and this profile cannot place a hold there, so her rows there are not kept "
-                    "until one of its custodians does";
-}
-
-static err warn_uncovered(const struct holding *h, struct law *law, bool placed)
-{
-    char repair[UPGRADE_COMMAND_SIZE];
-    const char *consequence = consequence_for(h, placed);
-    if (h->holds.found) {
-        TRY(upgrade_command(law, h->holds.name, repair));
-        complain(EXIT_DONE,
-                 "warning: a version of %s does not read %s, %s. To fix that, replace it from its "
-                 "first day with %s",
-                 law->name, h->holds.name, consequence, repair);
-    } else if (!placed) {
-        complain(EXIT_DONE, "warning: %s keeps its own holds, %s", law->name, consequence);
-    }
-    return err_ok();
-}
-
-static err place_if_uncovered(void *ctx, struct law *law)
+static err warn_if_uncovered(void *ctx, struct law *law)
 {
     struct holding *h = ctx;
+    char repair[UPGRADE_COMMAND_SIZE];
     bool covered = false;
     TRY(hold_register_covers(&h->holds, law, &covered));
     if (covered) {
         return err_ok();
     }
-    json_auto_t *placers = json_array();
-    err e = places_own(h) ? hold_find_placers(law, placers) : err_ok();
-    const char *placer = choose_placer(h, placers);
-    e = failed(e) || placer == NULL ? e : place_own(h, law, placer);
-    const bool placed = placer != NULL && !failed(e);
-    if (err_is(e, ERR_DENIED) ||
-        err_is(e, ERR_CONFLICT)) { /* a paused one must not stop the rest */
-        complain(EXIT_DONE, "warning: %s", h->session.why.text);
-        e = err_ok();
-    }
-    TRY(e);
-    if (!placed) {
-        json_array_append_new(h->unprotected, json_string(law->name));
-    }
-    return warn_uncovered(h, law, placed);
+    json_array_append_new(h->unprotected, json_string(law->name));
+    TRY(upgrade_command(law, h->holds.name, repair));
+    complain(EXIT_DONE,
+             "warning: a version of %s does not read %s. `retention run` keeps her rows there, but "
+             "a forget_ event that is sent by hand deletes them, and a higher floor ends her "
+             "corrections. To fix that, replace it from its first day with %s",
+             law->name, h->holds.name, repair);
+    return err_ok();
 }
+
+/* ---- without a register ---- */
+
+/* DENIED: the profile has no custodian of that contract. */
+static err place_own(struct holding *h, struct law *law)
+{
+    const char *named = given_value(h->given, "as");
+    json_auto_t *placers = json_array();
+    TRY(hold_find_placers(law, placers));
+    JSON_EACH (party, placers) {
+        const char *placer = json_string_value(party);
+        if (named == NULL || strcmp(named, placer) == 0) {
+            json_t *arguments = json_pack("{ss}", "who", h->who);
+            TRY(hold_event_submit((struct hold_event){law, placer, "place_hold", arguments}, NULL));
+            add_placed(h, law->name, placer, false);
+            return err_ok();
+        }
+    }
+    return err_fail(&h->session.why, ERR_DENIED, "this profile cannot place a hold there");
+}
+
+/* A paused contract must not stop the rest. */
+static err place_in_contract(void *ctx, struct law *law)
+{
+    struct holding *h = ctx;
+    bool deletes_nothing = false;
+    TRY(hold_register_covers(&h->holds, law, &deletes_nothing));
+    const err e = deletes_nothing ? err_ok() : place_own(h, law);
+    if (!err_is(e, ERR_DENIED) && !err_is(e, ERR_CONFLICT)) {
+        return e;
+    }
+    json_array_append_new(h->unprotected, json_string(law->name));
+    complain(EXIT_DONE,
+             "warning: her rows in %s are not kept until one of its custodians holds her: %s",
+             law->name, h->session.why.text);
+    return err_ok();
+}
+
+/* ---- the command ---- */
 
 static void report(const struct holding *h)
 {
     if (!h->holds.found) {
-        complain(EXIT_DONE, "this ledger has no register of holds, so %s can read these holds%s",
+        complain(EXIT_DONE,
+                 "this ledger has no register of holds, so %s can read these holds%s. The "
+                 "first `retention run` after the upgrade copies them into the register",
                  h->who, given_has(h->given, "grounds") ? ", and --grounds is not stored" : "");
     }
     if (h->given->json) {
@@ -286,7 +256,7 @@ static err hold(struct holding *h)
     if (h->holds.found) {
         TRY(place_in_register(h));
     }
-    TRY(hold_each_contract(s, h, place_if_uncovered));
+    TRY(hold_each_contract(s, h, h->holds.found ? warn_if_uncovered : place_in_contract));
     if (json_array_size(h->placed) == 0) {
         return err_fail(&s->why, ERR_DENIED,
                         "no hold was placed: no contract with a retention period has this profile "
@@ -319,7 +289,7 @@ const struct command RETENTION_HOLD = {
     1,
     "Place a legal hold, which keeps a person's rows and files\n\n"
     "The hold goes into the register of holds, where only you read it. A warning names\n"
-    "each contract that does not read the register. On a ledger without a register, each\n"
+    "each contract that does not read the register. Until a ledger has the register, each\n"
     "contract gets a hold of its own, which she can read. It is safe to run this again.",
     OPTIONS,
     "  concordat retention hold lea.martin --grounds 2027/114\n",

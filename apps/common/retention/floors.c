@@ -65,11 +65,6 @@ json_t *floors_deciders_in(const struct rules_program *program)
     return deciders;
 }
 
-bool floors_take_consent(const struct law *law)
-{
-    return rules_program_event_find(law_today(law), bytes_text("agree_floor")) != NULL;
-}
-
 static json_t *arguments_of(const char *kind, int32_t before)
 {
     char day[CIVIL_DATE_TEXT_MAX];
@@ -172,14 +167,7 @@ static err agree(const struct floor_request *request, struct floor *floor,
         floor->present = agreed;
         return err_ok();
     }
-    err sent = err_ok();
-    if (floors_take_consent(law)) {
-        sent = send_consents(law, floor, own, consents, rises);
-    } else if (rises) {
-        const struct hold_event raise = {law, json_string_value(json_array_get(own, 0)),
-                                         "raise_floor", arguments_of(floor->kind, floor->proposed)};
-        sent = hold_event_submit_jointly(raise, own);
-    }
+    const err sent = send_consents(law, floor, own, consents, rises);
     if (!err_is(sent, ERR_CONFLICT)) {
         TRY(sent);
     }
@@ -204,9 +192,7 @@ err floors_agree(const struct floor_request *request, struct floor *floor, json_
         request->law->programs[0], "floor_consent", NULL, ROWS_OPTIONAL, on_consent, &consents};
     json_auto_t *own = json_array();
     struct rows rows;
-    err e = floors_take_consent(request->law)
-                ? rows_for_each(request->law->session, &scan, false, &rows)
-                : err_ok();
+    err e = rows_for_each(request->law->session, &scan, false, &rows);
     e = failed(e) ? e : agree(request, floor, &consents, own, missing);
     json_decref(consents.days);
     return e;

@@ -45,12 +45,9 @@ struct floor_request {
 };
 
 /* Agrees to the proposed floor for each of the profile's deciders. Appends the others who have not
- * agreed, and updates `present`, in a dry run to what it would be. A contract without `agree_floor`
- * needs all deciders at once. CONFLICT: the contract rejects the floor. */
+ * agreed, and updates `present`, in a dry run to what it would be.
+ * CONFLICT: the contract rejects the floor. */
 err floors_agree(const struct floor_request *request, struct floor *floor,
                  json_t *missing) ERR_MUST_USE;
-
-/* Whether the deciders can agree one by one. */
-bool floors_take_consent(const struct law *law);
 
 #endif

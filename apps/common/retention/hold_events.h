@@ -22,9 +22,6 @@ err hold_event_type(const struct hold_event *from, struct arena *a, struct event
 /* Submits it. `ret_position` may be NULL. CONFLICT, with the contract's reason: it was rejected. */
 err hold_event_submit(struct hold_event event, uint64_t *ret_position) ERR_MUST_USE;
 
-/* The same, signed also by the parties in an array. */
-err hold_event_submit_jointly(struct hold_event event, const json_t *parties) ERR_MUST_USE;
-
 /* Whether it would be accepted. Nothing is recorded. */
 err hold_event_try(struct hold_event event, bool *ret_accepted) ERR_MUST_USE;
 

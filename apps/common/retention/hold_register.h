@@ -17,6 +17,11 @@
     "An institution proposes a role for a funder with `concordat care apply`, and for others "     \
     "with `concordat proposal new upgrades holds --settings FILE`"
 
+/* Ends a message about a ledger without a register. */
+#define HOLD_REGISTER_REMEDY                                                                       \
+    "An institution proposes it for a care scheme with `concordat care apply`, and otherwise "     \
+    "writes it with `concordat contract new holds --settings FILE`"
+
 /* Refers to itself, so it must not be copied. */
 struct hold_register {
     bool found;

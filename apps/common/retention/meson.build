@@ -1,9 +1,7 @@
 office_sources += files(
   'cmd_retention_hold.c',
   'cmd_retention_holds.c',
-  'cmd_row_forget.c',
   'floors.c',
-  'forget.c',
   'hold_check.c',
   'hold_events.c',
   'hold_list.c',

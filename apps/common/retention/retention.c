@@ -1,11 +1,8 @@
 #include "apps/common/retention/retention.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/require.h"
-#include "base/scoped.h"
-#include "cli/template/header.h"
 #include "clients/core/rows.h"
 #include "input/json_access.h"
 #include "rules/model/civil.h"
@@ -49,24 +46,6 @@ static int32_t next_version_day(const struct law *law, int32_t after)
         }
     }
     return next;
-}
-
-/* Its name, as `proposal new upgrades` takes it. False: it was not made from a template. */
-static bool find_template(const struct law *law, char ret[TEMPLATE_NAME_MAX + 1])
-{
-    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
-    struct template_header header;
-    const bool found =
-        template_header_read(rules_program_facts(law->programs[0])->text, &a, &header);
-    snprintf(ret, TEMPLATE_NAME_MAX + 1, "%s",
-             found && header.delivered ? header.name : "TEMPLATE");
-    return found;
-}
-
-bool retention_has_template(const struct law *law)
-{
-    char name[TEMPLATE_NAME_MAX + 1];
-    return find_template(law, name);
 }
 
 err retention_governed_from(struct law *law, int32_t *ret)
@@ -157,11 +136,10 @@ err retention_add_forgotten(const struct law *law, int64_t *cents, bool *ret_is_
 
 static void on_hold(void *held, struct table_row *row)
 {
-    const char *who = field_text(row, "who");
-    json_set_int(held, who, json_get_int(held, who) + 1);
+    json_object_set_new(held, field_text(row, "who"), json_true());
 }
 
-static err read_holds(const struct law *law, json_t *held)
+err retention_read_holds(const struct law *law, json_t *held)
 {
     const struct table_scan scan = {law->programs[0], "legal_hold", NULL,
                                     ROWS_OPTIONAL,    on_hold,      held};
@@ -188,18 +166,6 @@ err retention_count_holds(const struct law *law, struct hold_count *ret)
     return err_ok();
 }
 
-err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden)
-{
-    struct hold_count count;
-    TRY(retention_count_holds(law, &count));
-    *ret_hidden = count.holds;
-    TRY(read_holds(law, held));
-    for (void *at = json_object_iter(held); at != NULL; at = json_object_iter_next(held, at)) {
-        *ret_hidden -= json_integer_value(json_object_iter_value(at));
-    }
-    return err_ok();
-}
-
 /* A later part of a bank batch, such as "B~0002", also stands for the batch. */
 static void add_texts(json_t *texts, json_t *value)
 {
@@ -222,9 +188,7 @@ static void on_personal_row(void *ctx, struct table_row *row)
     const struct text_search *search = ctx;
     json_t *texts = json_object();
     add_texts(texts, row->json);
-    if (search->on_row != NULL) {
-        search->on_row(search->ctx, row, texts);
-    }
+    search->on_row(search->ctx, row, texts);
     json_object_update_new(search->texts, texts);
 }
 
@@ -249,7 +213,7 @@ err retention_read_texts(const struct law *law, struct text_search *search)
                                         on_personal_row, search};
         struct rows rows;
         TRY(rows_for_each(law->session, &scan, false, &rows));
-        if (search->hidden != NULL && is_hidden(&rows)) {
+        if (is_hidden(&rows)) {
             json_object_set_new(search->hidden, name, json_true());
         }
     }
@@ -259,98 +223,11 @@ err retention_read_texts(const struct law *law, struct text_search *search)
 err retention_check_not_held(const struct law *law, const char *party)
 {
     json_auto_t *held = json_object();
-    const err e = retention_is_supported(law->programs[0]) ? read_holds(law, held) : err_ok();
+    const err e =
+        retention_is_supported(law->programs[0]) ? retention_read_holds(law, held) : err_ok();
     const bool is_held = json_object_get(held, party) != NULL;
     TRY(e);
     return is_held ? err_fail(&law->session->why, ERR_CONFLICT, "%s is under a legal hold in %s",
                               party, law->name)
                    : err_ok();
-}
-
-err retention_require_floor(const struct law *law, int32_t floor, bool of_all_kinds)
-{
-    struct errtext *why = &law->session->why;
-    if (!retention_is_supported(law_today(law))) {
-        return err_fail(why, ERR_CONFLICT,
-                        "%s has no retention period; for a delivered template, upgrade it with "
-                        "`concordat proposal new upgrades --repair`, and for a source of your own, "
-                        "see `concordat contract new --add retention`",
-                        law->name);
-    }
-    if (floor == NO_DAY) {
-        const struct rules_retention_kinds kinds = rules_retention_kinds(law_today(law));
-        const struct bytes kind = kinds.words[of_all_kinds ? kinds.count - 1 : 0];
-        return err_fail(why, ERR_CONFLICT,
-                        "%s retains all %.*s; first raise its floor: `concordat submit %s "
-                        "raise_floor --arg kind=%.*s --arg before=YYYY-MM-DD`",
-                        law->name, (int)kind.size, (const char *)kind.data, law->name,
-                        (int)kind.size, (const char *)kind.data);
-    }
-    return err_ok();
-}
-
-/* ---- the contracts that read it ---- */
-
-static err check_holds(const struct law *law, const struct law *reader, bool hidden_checked)
-{
-    json_auto_t *here = json_object();
-    json_auto_t *there = json_object();
-    int64_t hidden = 0;
-    err e = read_holds(law, here);
-    e = failed(e) ? e : retention_read_holds(reader, there, &hidden);
-    for (void *at = json_object_iter(there); at != NULL && !failed(e);
-         at = json_object_iter_next(there, at)) {
-        const char *who = json_object_iter_key(at);
-        if (json_object_get(here, who) == NULL) {
-            e = err_fail(&law->session->why, ERR_CONFLICT,
-                         "%s is under a legal hold in %s, which reads %s; place one here too: "
-                         "`concordat submit %s place_hold --arg who=%s`",
-                         who, reader->name, law->name, law->name, who);
-        }
-    }
-    if (!failed(e) && hidden > 0 && !hidden_checked) {
-        return err_fail(
-            &law->session->why, ERR_CONFLICT,
-            "%s reads %s, and has legal holds that this profile cannot read (%lld); "
-            "ask its custodians whether each is placed here too, then give --holds-checked",
-            reader->name, law->name, (long long)hidden);
-    }
-    return e;
-}
-
-static err check_reader(const struct law *law, const struct law *reader,
-                        const struct reader_check *check)
-{
-    struct retention_floors floors;
-    char day[CIVIL_DATE_TEXT_MAX];
-    TRY(retention_read_floors(reader, NULL, &floors));
-    if (floors.earliest < check->floor) {
-        civil_day_print(check->floor, day);
-        return err_fail(&law->session->why, ERR_CONFLICT,
-                        "%s reads %s, and retains cases from before %s; first raise its floor that "
-                        "far and forget them, or give --force if it needs no such row",
-                        reader->name, law->name, day);
-    }
-    struct hold_count count;
-    TRY(retention_count_holds(reader, &count));
-    return check->shared_holds_count && !count.is_hidden && count.holds == count.shared
-               ? err_ok()
-               : check_holds(law, reader, check->hidden_holds_checked);
-}
-
-err retention_check_readers(const struct law *law, const struct reader_check *check)
-{
-    json_auto_t *names = json_array();
-    err e = law_list_names(law->session, names);
-    for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
-        struct law reader;
-        arena_reset(&law->session->arena);
-        e = law_load_version(law->session, json_string_value(json_array_get(names, i)), 0, &reader);
-        if (!failed(e) && retention_reads(reader.programs[0], law->name) &&
-            retention_reader_needs_old_rows(reader.name)) {
-            e = check_reader(law, &reader, check);
-        }
-        law_done(&reader);
-    }
-    return e;
 }

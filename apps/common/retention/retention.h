@@ -17,9 +17,6 @@ bool retention_reads(const struct rules_program *program, const char *contract);
 /* False for a reader that has no retention period, because it uses only rows that are in force. */
 bool retention_reader_needs_old_rows(const char *reader);
 
-/* Whether `proposal new upgrades` can replace it. */
-bool retention_has_template(const struct law *law);
-
 /* The first day from which every version has a retention floor. CIVIL_DAY_MIN: all have.
  * CIVIL_DAY_MAX: the last one has none. */
 err retention_governed_from(struct law *law, int32_t *ret) ERR_MUST_USE;
@@ -48,9 +45,8 @@ struct hold_count {
 
 err retention_count_holds(const struct law *law, struct hold_count *ret) ERR_MUST_USE;
 
-/* Adds each held person as a key of the empty object, and counts the holds that the profile cannot
- * read. */
-err retention_read_holds(const struct law *law, json_t *held, int64_t *ret_hidden) ERR_MUST_USE;
+/* Adds to the set each person whom the profile sees held in the contract's own table. */
+err retention_read_holds(const struct law *law, json_t *held) ERR_MUST_USE;
 
 /* CONFLICT if the profile reads a legal hold on that person. */
 err retention_check_not_held(const struct law *law, const char *party) ERR_MUST_USE;
@@ -58,23 +54,11 @@ err retention_check_not_held(const struct law *law, const char *party) ERR_MUST_
 /* A search of the tables that name people, apart from legal holds and the cursors of sweeps. */
 struct text_search {
     json_t *texts;  /* gets each text of the readable rows as a key, apart from dates */
-    json_t *hidden; /* gets each table of which the profile may not read all rows; may be NULL */
-    void (*on_row)(void *ctx, struct table_row *row, json_t *its_texts); /* may be NULL */
+    json_t *hidden; /* gets each table of which the profile may not read all rows */
+    void (*on_row)(void *ctx, struct table_row *row, json_t *its_texts);
     void *ctx;
 };
 
 err retention_read_texts(const struct law *law, struct text_search *search) ERR_MUST_USE;
-
-/* CONFLICT, with the remedy, if the contract has no retention or the floor is NO_DAY. */
-err retention_require_floor(const struct law *law, int32_t floor, bool of_all_kinds) ERR_MUST_USE;
-
-struct reader_check {
-    int32_t floor;             /* that each reader must have reached; NO_DAY: any */
-    bool hidden_holds_checked; /* by the user */
-    bool shared_holds_count;   /* the register has holds, and nothing is forgotten against them */
-};
-
-/* CONFLICT if a contract that reads this one's tables may still need its expired rows. */
-err retention_check_readers(const struct law *law, const struct reader_check *check) ERR_MUST_USE;
 
 #endif

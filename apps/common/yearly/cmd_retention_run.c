@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "apps/common/directory/care_clients.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/yearly/report.h"
 #include "apps/common/yearly/yearly.h"
@@ -25,9 +24,8 @@ static const struct option OPTIONS[] = {
      false},
     {"keep-floors", NULL, "raise no floor; delete only what the present ones allow", false},
     {"remove-listed", NULL, "also erase listed people whom no row names any longer", false},
-    {"holds-checked", NULL, "holds that this run cannot check are placed wherever they matter",
+    {"caregivers-checked", NULL, "the funders have placed holds on held clients' caregivers",
      false},
-    CAREGIVERS_CHECKED_OPTION,
     {"ignore-reader", "CONTRACT", "it needs no old row of the contracts that it reads", true},
     HOLD_REGISTER_OPTION,
     DIRECTORY_OPTION,
@@ -121,7 +119,10 @@ static err find_register(struct run_command *r)
         count += r->survey.at[i].is_register;
     }
     if (name == NULL && count == 0) {
-        return err_ok();
+        return err_fail(&r->session.why, ERR_CONFLICT,
+                        "nothing is deleted until the ledger has a register of legal "
+                        "holds. " HOLD_REGISTER_REMEDY ". This command then names the upgrade of "
+                        "each contract that does not read it");
     }
     return hold_register_find(&r->session, name == NULL && count == 1 ? only : name, &r->holds);
 }
@@ -221,7 +222,9 @@ const struct command RETENTION_RUN = {
     "Shows a preview, and asks. Then it agrees to the next retention floors, and deletes\n"
     "closed cases, former people and old documents, apart from those under a legal hold.\n"
     "It ends with what still waits for whom. This is irreversible. It is safe to interrupt\n"
-    "and run again. Exits with 1 if a contract or a table had a problem.",
+    "and run again. Exits with 1 if a contract or a table had a problem.\n\n"
+    "It deletes only in contracts that read the register of holds, and names the upgrade\n"
+    "of each other one.",
     OPTIONS,
     "  concordat retention run --dry-run\n"
     "  concordat retention run\n"

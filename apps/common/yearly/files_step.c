@@ -42,13 +42,6 @@ static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, 
     }
     json_array_extend(p->former, p->people);
     json_array_clear(p->people);
-    if (!sweep_is_supported(law_today(law))) {
-        yearly_tell(y, "waits", c,
-                    "former people stay (%zu), because %s does not read all rows. Once the other "
-                    "roles have forgotten theirs, erase them with `concordat directory prune %s`",
-                    count, p->request.owner, law->name);
-        return err_ok();
-    }
     json_auto_t *deciders = floors_deciders(law);
     yearly_tell(y, "waits", c,
                 "former people stay (%zu), because old rows are left that %s does not read, and "
@@ -126,14 +119,12 @@ static err delete_files(struct yearly *y, const struct yearly_contract *c, struc
     bool has_holds = false;
     TRY(hold_register_has_holds(y->holds, &has_holds)); /* again, since sweeps may take hours */
     json_auto_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
-    json_auto_t *held = holds_step_seen(y);
     const char *archivist = json_string_value(json_array_get(archivists, 0));
     has_holds = has_holds || (y->is_preview && y->register_has_holds);
-    *ret_done =
-        !has_holds || archivist != NULL || !has_work(p) || given_has(y->given, "holds-checked");
+    *ret_done = !has_holds || archivist != NULL || !has_work(p);
     err e = err_ok();
     if (*ret_done) {
-        e = pruning_spare_held(p, held, y->holds, has_holds ? archivist : NULL);
+        e = pruning_spare_held(p, y->held, y->holds, has_holds ? archivist : NULL);
         e = failed(e) || y->is_preview ? e : pruning_delete(p);
     } else {
         yearly_tell(y, "waits", c, PRUNING_NO_ARCHIVIST_FORMAT, y->holds->name, p->request.owner);
@@ -226,7 +217,7 @@ static err prune_as(struct yearly *y, const struct yearly_contract *c,
 {
     bool has_files = false;
     TRY(find_files(y, c, request, &has_files));
-    if (!has_files || !holds_step_allows_files(y, c)) {
+    if (!has_files || c->waits_for_holds) {
         return err_ok();
     }
     if (folder_is_foreign(request->folder)) {
@@ -257,8 +248,8 @@ err files_step(struct yearly *y, struct yearly_contract *c)
                                       .folder = &folder,
                                       .floor = floor_of_files(y, c),
                                       .dry_run = y->is_preview,
-                                      .caregivers_checked = caregivers_are_checked(y->given),
-                                      .bars_return = true};
+                                      .caregivers_checked =
+                                          given_has(y->given, "caregivers-checked")};
     if (request.floor == NO_DAY) {
         return err_ok();
     }

@@ -35,17 +35,8 @@ static void wait_for_deciders(struct yearly *y, const struct yearly_contract *c,
 {
     char day[CIVIL_DATE_TEXT_MAX];
     civil_day_print(floor->proposed, day);
-    if (floors_take_consent(&c->is->law)) {
-        yearly_tell(y, "waits", c, "%s must agree to the floor %s, with `concordat retention run`",
-                    yearly_join(y, missing), day);
-        return;
-    }
-    json_auto_t *deciders = floors_deciders(&c->is->law);
-    yearly_tell(y, "waits", c,
-                "%s must sign its floor together. One writes the request with `concordat submit %s "
-                "raise_floor --arg kind=%s --arg before=%s --out FILE`; the others add `concordat "
-                "request sign FILE`, and the last submits it",
-                yearly_join(y, deciders), c->is->name, floor->kind, day);
+    yearly_tell(y, "waits", c, "%s must agree to the floor %s, with `concordat retention run`",
+                yearly_join(y, missing), day);
 }
 
 /* A hold freezes her floor only in the contracts that know of it, so no floor passes one that does

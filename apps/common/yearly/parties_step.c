@@ -155,12 +155,11 @@ static err spare_held(struct closing *c)
     struct yearly *y = c->y;
     bool has_holds = false;
     TRY(hold_register_has_holds(y->holds, &has_holds));
-    json_auto_t *seen = holds_step_seen(y);
     json_auto_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
     json_auto_t *released = json_object();
     const char *archivist = json_string_value(json_array_get(archivists, 0));
     err e = err_ok();
-    doubt_if(c, is_in, seen);
+    doubt_if(c, is_in, y->held);
     if (has_holds && archivist == NULL && json_object_size(c->departed) > 0) {
         yearly_tell(y, "waits", NULL,
                     "%s has legal holds, and only its archivists learn whose party may be closed; "
@@ -268,7 +267,11 @@ static err close_parties(struct closing *c)
                         json_pack("{ss sO sO}", "institution", c->institution, "closed", c->closed,
                                   "in_doubt", c->in_doubt));
     TRY(doubt_erased(c));
-    if (json_object_size(c->departed) == 0 || !holds_step_allows_closing(y)) {
+    bool waits = false;
+    if (json_object_size(c->departed) > 0) {
+        TRY(holds_step_check_closing(y, &waits));
+    }
+    if (json_object_size(c->departed) == 0 || waits) {
         return err_ok();
     }
     TRY(spare_all_listed(c));

@@ -87,20 +87,6 @@ static void print_swept(const json_t *contract, bool is_preview)
     }
 }
 
-static void print_forgotten(const json_t *table, bool is_preview)
-{
-    if (json_get_int(table, "forgotten") > 0) {
-        printf("  %s: %lld %s\n", text_of(table, "table"), json_get_int(table, "forgotten"),
-               is_preview ? "to delete" : "deleted");
-    }
-    for (size_t i = 0; i < size_of(table, "kept"); i++) {
-        const json_t *group = item_of(table, "kept", i);
-        printf("  %s: %lld kept: %s\n", text_of(table, "table"), json_get_int(group, "count"),
-               json_get_bool(group, "needs_upgrade") ? "until an upgrade"
-                                                     : text_of(group, "reason"));
-    }
-}
-
 static void print_directory(const json_t *d, bool is_preview)
 {
     const long long documents = (long long)size_of(d, "documents");
@@ -138,9 +124,6 @@ static void print_contract(const json_t *contract, bool is_preview)
         print_floor(item_of(contract, "floors", i), is_preview);
     }
     print_swept(contract, is_preview);
-    for (size_t i = 0; i < size_of(contract, "tables_by_row"); i++) {
-        print_forgotten(item_of(contract, "tables_by_row", i), is_preview);
-    }
     for (size_t i = 0; i < size_of(contract, "directories"); i++) {
         print_directory(item_of(contract, "directories", i), is_preview);
     }

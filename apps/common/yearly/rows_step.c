@@ -1,12 +1,10 @@
 /* Deletes a contract's expired rows, or counts them, once no reader needs them. */
 #include "apps/common/yearly/yearly.h"
 
-#include "apps/common/retention/forget.h"
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/sweep.h"
 #include "apps/common/up_to_date.h"
 #include "cli/common/profile_options.h"
-#include "clients/core/request.h"
 #include "input/json_access.h"
 #include "rules/tools/retention.h"
 
@@ -22,6 +20,13 @@ static void wait_for_reader(struct yearly *y, const struct yearly_contract *c,
                     "%s reads it, and has no retention period. Upgrade that, or give "
                     "--ignore-reader %s if it needs no old row",
                     reader->is->name, reader->is->name);
+        return;
+    }
+    if (!reader->reads_register) {
+        yearly_tell(y, "waits", c,
+                    "%s reads it, and keeps its own cases until it reads %s. Upgrade that, or give "
+                    "--ignore-reader %s if it needs no old row",
+                    reader->is->name, y->holds->name, reader->is->name);
         return;
     }
     json_auto_t *deciders = floors_deciders(&reader->is->law);
@@ -43,7 +48,7 @@ static err is_reader_ready(const struct yearly *y, const struct yearly_contract 
     if (floors.earliest >= floor && !reader->would_be_swept && sweep_is_supported(law_today(law))) {
         TRY(sweep_read_outcome(law, floor, NULL, &outcome));
     }
-    *ret = floors.earliest >= floor && outcome.is_complete;
+    *ret = reader->reads_register && floors.earliest >= floor && outcome.is_complete;
     return err_ok();
 }
 
@@ -80,8 +85,8 @@ static void note_counts(struct yearly *y, const struct yearly_contract *c, const
         yearly_tell(
             y, "notes", c,
             "STILL OPEN counts old rows whose case is undecided, unpaid or still running, or "
-            "has changed since the floor. `concordat row forget CONTRACT --dry-run` names "
-            "some, with the reason, once the floor has risen");
+            "has changed since the floor. Once the floor has risen, `concordat submit CONTRACT "
+            "forget_TABLE --dry-run` with a row's keys says why it stays");
     }
     /* Care cannot read the recovery contract, so only its funders can tell. */
     if (due > 0 && strcmp(json_get_text_or_null(table, "table"), "overpaid") == 0) {
@@ -100,11 +105,11 @@ static void tell_of_table(struct yearly *y, const struct yearly_contract *c, con
     if (json_object_get(fault, "position") != NULL) {
         yearly_tell(
             y, "problems", c,
-            "the sweep of %s stopped at record %lld, by clause %s: %s. To find the row, run "
-            "`concordat row forget %s --dry-run` with a profile that reads the table",
+            "the sweep of %s stopped at record %lld, by clause %s: %s. To find the row, try each "
+            "old one with `concordat submit %s forget_%s --dry-run`",
             json_get_text_or_null(table, "table"), (long long)json_get_int(fault, "position"),
             json_get_text_or_null(fault, "clause"), json_get_text_or_null(fault, "reason"),
-            c->is->name);
+            c->is->name, json_get_text_or_null(table, "table"));
     } else if (fault != NULL) {
         yearly_tell(y, "problems", c, "the sweep of %s stopped: %s",
                     json_get_text_or_null(table, "table"), json_get_text_or_null(fault, "reason"));
@@ -145,122 +150,43 @@ static err tell_of_sweep(struct yearly *y, const struct yearly_contract *c)
     return err_ok();
 }
 
-/* ---- tables without a sweep ---- */
+/* ---- the step ---- */
 
-static bool names_signer(const struct rules_event_facts *event, const char *party)
+/* An event forget_TABLE that is written by hand has none. */
+static void wait_for_missing_sweeps(struct yearly *y, const struct yearly_contract *c)
 {
-    return event->anyone ||
-           (event->signer_count == 1 && bytes_equal(event->signers[0], bytes_text(party)));
-}
-
-/* Whether there are such tables, and the party could sign all their events. */
-static bool may_forget_by_row(const struct rules_program *program, const char *party)
-{
-    size_t count = 0;
+    const struct rules_program *program = law_today(&c->is->law);
     for (size_t i = 0; i < rules_program_facts(program)->event_count; i++) {
         struct rules_forgetter forgetter;
         struct rules_sweeper sweeper;
-        if (!rules_forgetter(program, i, &forgetter) ||
-            rules_sweeper(program, forgetter.table, &sweeper)) {
-            continue;
-        }
-        if (!names_signer(forgetter.event, party)) {
-            return false;
-        }
-        count++;
-    }
-    return count > 0;
-}
-
-/* Returns whether the contract has refused the signer. */
-static bool tell_of_kept(struct yearly *y, const struct yearly_contract *c, const json_t *tables)
-{
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        const json_t *kept = json_object_get(json_array_get(tables, i), "kept");
-        JSON_EACH (group, kept) {
-            if (json_get_bool(group, "needs_upgrade")) {
-                yearly_tell(y, "waits", c, "rows stay: %s", json_get_text_or_null(group, "reason"));
-            } else if (strcmp(json_get_text_or_null(group, "reason"), FORGET_NOT_CUSTODIAN) == 0) {
-                return true;
-            }
+        if (rules_forgetter(program, i, &forgetter) &&
+            !rules_sweeper(program, forgetter.table, &sweeper)) {
+            yearly_tell(y, "waits", c,
+                        "the table %.*s has no sweep, so its rows stay. Deploy a version with a "
+                        "`keep` in place of its forget_ event",
+                        BYTES_ARG(rules_program_table(program, forgetter.table)->name));
         }
     }
-    return false;
 }
-
-static void note_unread_rows(struct yearly *y, const struct yearly_contract *c)
-{
-    yearly_tell(
-        y, "notes", c,
-        "%s examined only as far as this profile reads, so expired rows may remain for "
-        "other roles' runs. %s",
-        sweep_is_supported(law_today(&c->is->law)) ? "the tables without a sweep were"
-                                                   : "it has no sweeps, and was",
-        sweep_is_supported(law_today(&c->is->law))
-            ? "A `keep` in place of their forget_ events ends that"
-        : retention_has_template(&c->is->law)
-            ? "At feature level 5, `concordat proposal new upgrades TEMPLATE --uses "
-              "registry.holds` ends that"
-            : "At feature level 5, a version with `include retention(…) with holds` ends that");
-}
-
-static err forget_by_row(struct yearly *y, const struct yearly_contract *c, const char *signer,
-                         bool *ret_refused)
-{
-    json_t *tables = json_object_get(c->report, "tables_by_row");
-    struct session *s = y->session;
-    struct retention_floors floors;
-    struct signers keys = {0};
-    TRY(retention_read_floors(&c->is->law, NULL, &floors)); /* a preview cannot try a later one */
-    const struct forget_request request = {.law = &c->is->law,
-                                           .signer = signer,
-                                           .keys = y->is_preview ? NULL : &keys,
-                                           .floor = floors.latest,
-                                           .hold_register =
-                                               y->register_has_holds ? y->holds->name : NULL,
-                                           .skips_swept = true,
-                                           .silent = y->given->json};
-    err e = y->is_preview ? err_ok() : signers_add_party(&keys, &s->profile, signer, &s->why);
-    e = failed(e) || floors.latest == NO_DAY ? e : forget_expired(&request, tables);
-    signers_done(&keys);
-    TRY(e);
-    *ret_refused = tell_of_kept(y, c, tables);
-    if (*ret_refused) {
-        json_array_clear(tables);
-        return err_ok();
-    }
-    note_unread_rows(y, c);
-    if (y->is_preview && c->floors.at[0].proposed > floors.latest) {
-        yearly_tell(y, "notes", c,
-                    "without a sweep, a preview counts only up to the present floor");
-    }
-    return err_ok();
-}
-
-/* ---- the step ---- */
 
 static err delete_rows(struct yearly *y, struct yearly_contract *c, const json_t *signers,
                        bool in_header, bool is_ready)
 {
     const struct law *law = &c->is->law;
-    bool needs_sweeper = sweep_is_supported(law_today(law));
-    bool needs_forgetter = true;
-    for (size_t i = 0; i < json_array_size(signers); i++) {
-        const char *signer = json_string_value(json_array_get(signers, i));
-        if (needs_sweeper && (!in_header || sweep_allows(law, signer, y->now_ns))) {
+    wait_for_missing_sweeps(y, c);
+    if (!sweep_is_supported(law_today(law))) {
+        return err_ok();
+    }
+    JSON_EACH (party, signers) {
+        const char *signer = json_string_value(party);
+        if (!in_header || sweep_allows(law, signer, y->now_ns)) {
             TRY(sweep(y, c, signer));
             c->would_be_swept = y->is_preview && is_ready;
             c->sweeper = json_string(signer);
-            needs_sweeper = false;
-        }
-        if (needs_forgetter && may_forget_by_row(law_today(law), signer)) {
-            TRY(forget_by_row(y, c, signer, &needs_forgetter));
-            c->forgetter = needs_forgetter ? NULL : json_string(signer);
+            return err_ok();
         }
     }
-    if (needs_sweeper) {
-        yearly_tell(y, "notes", c, "no party of this profile may delete its rows");
-    }
+    yearly_tell(y, "notes", c, "no party of this profile may delete its rows");
     return err_ok();
 }
 
@@ -298,51 +224,22 @@ static json_int_t sum_of(const json_t *tables, const char *count)
 static bool has_source_lost_rows(const struct yearly *y, const struct yearly_contract *c)
 {
     for (size_t i = 0; i < y->survey->count; i++) {
-        const json_t *report = y->contracts[i].report;
-        const json_t *swept = json_object_get(report, "tables");
+        const json_t *swept = json_object_get(y->contracts[i].report, "tables");
         if (survey_reads(c->is, y->contracts[i].is) &&
-            (sum_of(swept, "due") > 0 || sum_of(swept, "in_part") > 0 ||
-             sum_of(json_object_get(report, "tables_by_row"), "forgotten") > 0)) {
+            (sum_of(swept, "due") > 0 || sum_of(swept, "in_part") > 0)) {
             return true;
         }
     }
     return false;
-}
-
-static bool has_kept_rows(const json_t *tables)
-{
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        if (json_array_size(json_object_get(json_array_get(tables, i), "kept")) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static err forget_again(struct yearly *y, const struct yearly_contract *c)
-{
-    json_t *tables = json_object_get(c->report, "tables_by_row");
-    json_auto_t *earlier = json_copy(tables);
-    bool is_refused = false;
-    json_array_clear(tables);
-    const err e = forget_by_row(y, c, json_string_value(c->forgetter), &is_refused);
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        json_t *count = json_object_get(json_array_get(tables, i), "forgotten");
-        const json_t *before = json_object_get(json_array_get(earlier, i), "forgotten");
-        json_integer_set(count, json_integer_value(count) + json_integer_value(before));
-    }
-    return e;
 }
 
 err rows_step_finish(struct yearly *y, struct yearly_contract *c)
 {
-    if (!y->is_preview && has_source_lost_rows(y, c)) {
-        if (c->sweeper != NULL) {
-            TRY(sweep(y, c, json_string_value(c->sweeper)));
-        }
-        if (c->forgetter != NULL && has_kept_rows(json_object_get(c->report, "tables_by_row"))) {
-            TRY(forget_again(y, c));
-        }
+    if (c->sweeper == NULL) {
+        return err_ok();
     }
-    return c->sweeper != NULL ? tell_of_sweep(y, c) : err_ok();
+    if (!y->is_preview && has_source_lost_rows(y, c)) {
+        TRY(sweep(y, c, json_string_value(c->sweeper)));
+    }
+    return tell_of_sweep(y, c);
 }

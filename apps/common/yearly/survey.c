@@ -57,7 +57,11 @@ static err check_named(struct surveyed *c)
 {
     struct session *s = c->law.session;
     if (!c->has_retention) {
-        return retention_require_floor(&c->law, NO_DAY, true);
+        return err_fail(&s->why, ERR_CONFLICT,
+                        "%s has no retention period; for a delivered template, upgrade it with "
+                        "`concordat proposal new upgrades --repair`, and for a source of your own, "
+                        "see `concordat contract new --add retention`",
+                        c->name);
     }
     return has_role(&c->law) || profile_only_party(&s->profile) != NULL
                ? err_ok()

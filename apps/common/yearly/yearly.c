@@ -101,12 +101,17 @@ err yearly_note_problem(struct yearly *y, const struct yearly_contract *c, err e
     return e;
 }
 
+static bool is_worked_on(const struct yearly_contract *c)
+{
+    return c->is->is_selected && c->reads_register;
+}
+
 static err for_each_selected(struct yearly *y,
                              err (*step)(struct yearly *, struct yearly_contract *))
 {
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         arena_reset(&y->session->arena);
-        if (c->is->is_selected) {
+        if (is_worked_on(c)) {
             TRY(yearly_note_problem(y, c, step(y, c)));
         }
     }
@@ -119,7 +124,7 @@ static err for_each_source_first(struct yearly *y,
     for (size_t i = y->survey->count; i-- > 0;) {
         struct yearly_contract *c = &y->contracts[i];
         arena_reset(&y->session->arena);
-        if (c->is->is_selected) {
+        if (is_worked_on(c)) {
             TRY(yearly_note_problem(y, c, step(y, c)));
         }
     }
@@ -133,7 +138,9 @@ static err run_steps(struct yearly *y)
         TRY(yearly_note_problem(y, c, holds_step_copy(y, c)));
     }
     TRY(holds_step_count(y));
-    TRY(for_each_selected(y, holds_step_check));
+    for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
+        TRY(c->is->is_selected ? yearly_note_problem(y, c, holds_step_check(y, c)) : err_ok());
+    }
     TRY(for_each_selected(y, floors_step));
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         TRY(yearly_note_problem(y, c, agreements_step(y, c)));
@@ -153,29 +160,28 @@ err yearly_perform(struct yearly *y)
     for (size_t i = 0; i < y->survey->count; i++) {
         struct surveyed *is = &y->survey->at[i];
         struct yearly_contract *c = &y->contracts[i];
-        *c = (struct yearly_contract){.is = is,
-                                      .floors = is->floors,
-                                      .held = json_object(),
-                                      .in_use = json_object(),
-                                      .waits_for_holds = true};
+        *c = (struct yearly_contract){
+            .is = is, .floors = is->floors, .in_use = json_object(), .waits_for_holds = true};
+        c->reads_register =
+            is->law.count > 0 && retention_reads(law_today(&is->law), y->holds->name);
         if (is->is_selected) {
-            c->report = json_pack("{ss s[] s[] s[] s[]}", "contract", is->name, "floors", "tables",
-                                  "tables_by_row", "directories");
+            c->report = json_pack("{ss s[] s[] s[]}", "contract", is->name, "floors", "tables",
+                                  "directories");
             json_array_append_new(json_object_get(y->report, "contracts"), c->report);
         }
     }
+    y->held = json_object();
     y->erased = json_object();
     const err e = run_steps(y);
+    json_decref(y->held);
     json_decref(y->erased);
     json_object_set_new(y->report, "complete",
                         json_boolean(!failed(e) && !y->is_preview &&
                                      json_array_size(json_object_get(y->report, "waits")) == 0 &&
                                      json_array_size(json_object_get(y->report, "problems")) == 0));
     for (size_t i = 0; i < y->survey->count; i++) {
-        json_decref(y->contracts[i].held);
         json_decref(y->contracts[i].in_use);
         json_decref(y->contracts[i].sweeper);
-        json_decref(y->contracts[i].forgetter);
     }
     free(y->contracts);
     y->contracts = NULL;

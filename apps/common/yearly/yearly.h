@@ -17,26 +17,26 @@ struct yearly_contract {
     struct surveyed *is;
     struct floors floors; /* in a preview, `present` is what it would become */
     json_t *report;       /* part of the run's; NULL unless it is selected */
-    /* Its own legal holds that are not in the register. */
-    int64_t unshared, unshared_hidden;
-    bool count_is_hidden;        /* so it counts as having one */
-    json_t *held;                /* set of the people whom the profile sees held in it */
-    bool waits_for_holds;        /* one could be overlooked, so nothing is deleted */
-    bool would_be_swept;         /* in a preview */
-    json_t *sweeper, *forgetter; /* the parties who have deleted its rows, or NULL */
-    json_t *in_use;              /* set of the people whom its lists still need */
+    int64_t unshared;     /* its own legal holds that are not in the register */
+    bool count_is_hidden; /* so it counts as having one */
+    bool reads_register;  /* otherwise the run leaves it alone */
+    bool waits_for_holds; /* one could be overlooked, so nothing is deleted */
+    bool would_be_swept;  /* in a preview */
+    json_t *sweeper;      /* the party who has deleted its rows, or NULL */
+    json_t *in_use;       /* set of the people whom its lists still need */
 };
 
 struct yearly {
     const struct given *given;
     struct session *session;
     const struct survey *survey;
-    struct hold_register *holds;
+    struct hold_register *holds; /* found */
     uint64_t now_ns;
     bool is_preview;
     /* Set by yearly_perform. */
     struct yearly_contract *contracts; /* as in the survey */
     bool register_has_holds;
+    json_t *held;   /* set of the people whom the profile sees held in any contract's own table */
     json_t *erased; /* set of the people whom it has erased from a list */
     json_t *report;
 };
@@ -50,14 +50,8 @@ err holds_step_copy(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 err holds_step_count(struct yearly *y) ERR_MUST_USE;
 err holds_step_check(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
-/* A new set of all whom the profile sees held in any contract's own table. */
-json_t *holds_step_seen(const struct yearly *y);
-
-/* A contract keeps the rows of its own holds, but their files are kept only by name. */
-bool holds_step_allows_files(struct yearly *y, const struct yearly_contract *c);
-
-/* Whether the register knows every hold of the ledger. Otherwise tells what waits. */
-bool holds_step_allows_closing(struct yearly *y);
+/* No party is closed unless the register knows every hold of the ledger. Tells what waits. */
+err holds_step_check_closing(struct yearly *y, bool *ret_waits) ERR_MUST_USE;
 
 /* Proposes the floors of a survey once, so that the run agrees to those of its preview. */
 void floors_step_propose(const struct given *g, const struct survey *survey, int32_t limit,

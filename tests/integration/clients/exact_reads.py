@@ -78,7 +78,7 @@ def main(bench, _options):
     other = fund.submit("south", "grant", "--arg=id=2", "--arg=client=ann")
     everything = {"rows", "balance", "statement", "pool", "watch", "explain"}
     exact = write(bench, "exact.access", EXACT)
-    check("feature level 4" in bench.run("contract", "set-policy", "fund", exact, code=1).stderr,
+    check("upgrade raise" in bench.run("contract", "set-policy", "fund", exact, code=1).stderr,
           "such a policy is refused at level 3")
     fund.set_policy("access 2 for version 1\n" + EXACT.splitlines()[-1])
     equal(fund.leaks("north", other), everything, "level 3 ignores `only`, as release 0.3 does")

@@ -92,6 +92,11 @@ class Town(District):
         return patiently(self.readers[party], "Contracts/Simulate", body=body, language="en").events
 
 
+def yearly_waits(t, party):
+    report = t.json(party, "retention", "run", REGISTERS, "--yes", "--keep-floors")
+    return " ".join(wait["text"] for wait in report["waits"])
+
+
 def without_register(t):
     deploy(t.bench, "mandates", name=MANDATES)
     deploy(t.bench, "care-office", name=REGISTERS, effective=FIRST_DAY)
@@ -108,12 +113,16 @@ def without_register(t):
     equal(t.rows("ann", REGISTERS, "legal_hold"), [["ann", OFFICE]], "she reads such a hold")
     t.run(OFFICE, "retention", "lift", "ann")
     equal(t.holds(OFFICE), [("keyless", REGISTERS)], "it is lifted, and the other one is listed")
+    check("upgrade raise" in t.run(OFFICE, "retention", "run", "--yes", code=1).stderr,
+          "nothing is deleted below the current level")
     refused = t.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/holds.rules", code=1)
-    check("feature level 5" in refused.stderr, "the register is refused at level 4")
+    check("upgrade raise" in refused.stderr, "the register is refused at level 4")
 
 
 def open_register(t):
     t.bench.raise_level()
+    check("contract new holds" in t.run(OFFICE, "retention", "run", "--yes", code=1).stderr,
+          "nor without a register")
     deploy(t.bench, "holds", name=HOLDS, effective=FIRST_DAY,
            parties={"custodian_1": OFFICE, "custodian_2": CITY, "archivist_1": COURT})
     t.bench.run("contract", "deploy", write(t.bench, "desk.rules", DESK_RULES))
@@ -124,11 +133,11 @@ def open_register(t):
           f"--effective {FIRST_DAY}" in said,
           "the warning names the upgrade of a contract that does not read the register")
     equal(t.holds(CITY), [("bob", HOLDS)], "no hold is placed that he could read")
-    t.run(CITY, "retention", "hold", "bob", "--in-contracts")
-    equal(t.holds(CITY), [("bob", REGISTERS), ("bob", MANDATES), ("bob", HOLDS)],
-          "on request, such a contract gets its own hold")
     t.run(CITY, "retention", "lift", "bob")
-    equal(t.holds(CITY), [], "one command lifts them all")
+    equal(t.holds(CITY), [], "it is lifted")
+    check(f"--contract {REGISTERS} --uses registry.holds=" in yearly_waits(t, CITY),
+          "a run names the upgrade too, also while the register is empty")
+    equal(len(t.rows(OFFICE, REGISTERS, "doubt")), 3, "and deletes nothing there")
     t.bench.run("proposal", "new", "upgrades", "care-office", "--uses=registry.holds", "--repair",
                 f"--effective={FIRST_DAY}")
 
@@ -228,9 +237,18 @@ def names(t):
 
 
 def forget(t):
-    t.run(CITY, "row", "forget", REGISTERS, "--force", "--holds-checked")
-    equal([key[0] for key in t.rows(OFFICE, REGISTERS, "doubt")], ["ann", "keyless"],
-          "`row forget` keeps the rows of held people, and deletes the others")
+    def kept():
+        return [key[0] for key in t.rows(OFFICE, REGISTERS, "doubt")]
+
+    check(f"not in {HOLDS}" in yearly_waits(t, CITY), "a run waits for a hold in a contract")
+    equal(kept(), ["ann", "bob", "keyless"], "and deletes nothing meanwhile")
+    equal(yearly_waits(t, OFFICE), "", "its placer's run copies it")
+    equal(kept(), ["ann", "keyless"], "keeps the rows of held people, and deletes the others")
+    equal(t.holds(OFFICE), [("keyless", REGISTERS), ("ann", HOLDS), ("keyless", HOLDS)],
+          "that hold is now in both places")
+    t.run(OFFICE, "retention", "lift", "keyless")
+    equal(t.holds(OFFICE), [("ann", HOLDS)], "one command lifts both")
+    t.do(OFFICE, REGISTERS, "place_hold", dict(who="keyless"))
 
 
 def erase_from_list(t):

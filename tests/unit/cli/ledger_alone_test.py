@@ -32,7 +32,7 @@ def main():
     assert kept == [name for name in everything if name in kept], "the order is the same"
     assert {"status", "submit", "founding join", "contract deploy", "row list"} <= set(kept)
     left_out = [name for name in everything if name not in kept]
-    assert {"bank export", "care apply", "row forget"} <= set(left_out)
+    assert {"bank export", "care apply", "retention run"} <= set(left_out)
     for name in left_out:
         check_is_refused(name, *name.split())
     check_is_refused("care new", "help", "care", "new")

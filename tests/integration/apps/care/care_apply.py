@@ -292,9 +292,7 @@ def a_later_tax_gets_its_roles(bench, scheme):
 def the_yearly_run_needs_no_upgrade(bench, scheme):
     """The directory reads the mandates, and has no retention period."""
     def waits(party):
-        # The mandates of the scheme `voted` have a version without a read policy.
-        return bench.json("retention", "run", "--yes", "--holds-checked",
-                          profile=scheme.profile(party))["waits"]
+        return bench.json("retention", "run", "--yes", profile=scheme.profile(party))["waits"]
 
     check(waits(f"{scheme.name}.court"), "the court's run waits for the funder")
     equal(waits(scheme.funders[0]), [], "after the funder's run, nothing waits")
