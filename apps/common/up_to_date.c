@@ -27,8 +27,14 @@ err upgrade_command(struct law *law, const char *hold_register, char ret[UPGRADE
         first = law->dates[i].effective < first ? law->dates[i].effective : first;
     }
     civil_day_print(first, first_day);
-    if (template_header_read(rules_program_facts(law->programs[0])->text, &a, &header) &&
-        header.delivered) {
+    const bool is_delivered =
+        template_header_read(rules_program_facts(law->programs[0])->text, &a, &header) &&
+        header.delivered;
+    if (is_delivered && template_by_name(header.name) == NULL) {
+        snprintf(ret, UPGRADE_COMMAND_SIZE,
+                 "the steps in the changelog, since the template %s has no next version",
+                 header.name);
+    } else if (is_delivered) {
         snprintf(ret, UPGRADE_COMMAND_SIZE,
                  "`concordat proposal new upgrades %s --contract %s%s%s --repair --effective %s`",
                  header.name, law->name, reads ? " --uses registry.holds=" : "",

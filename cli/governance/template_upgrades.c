@@ -301,31 +301,10 @@ static err plan_or_fail(struct planner *p, const struct get_contract_reply *late
     return err_ok();
 }
 
-/* A file has the defaults of new contracts, even where an upgrade would withhold them. */
-static err warn_of_new_defaults(const struct planner *p, const char *contract,
-                                const struct template_source *deployed)
-{
-    const struct contract_template *t = &p->from;
-    struct contract_template old;
-    const err e = template_open(deployed, &p->in->env, t->arena, &old, &p->session->why);
-    for (size_t i = 0; !failed(e) && i < t->defaults.count; i++) {
-        const struct template_setting *term = &t->defaults.list[i];
-        if (term->upgraded != NULL &&
-            template_settings_find(&old.defaults, term->kind, term->name) == NULL) {
-            complain(EXIT_DONE,
-                     "note: %s: that file has the new term %s as %s; to keep the earlier "
-                     "behaviour, propose a copy in which it is %s",
-                     contract, term->name, setting_display(term, t->arena), term->upgraded);
-        }
-    }
-    template_close(&old);
-    return e;
-}
-
 /* A delivered file that was deployed as it is has no settings to render from. Its successor is the
  * newer file, and its operator must learn that it lacks the corrections. */
-static err warn_if_outdated_file(const struct planner *p, const struct template_upgrade *u,
-                                 const struct get_contract_reply *latest)
+static void warn_if_outdated_file(const struct planner *p, const struct template_upgrade *u,
+                                  const struct get_contract_reply *latest)
 {
     const struct template_source *wanted = &p->from.source;
     const struct template_source *file =
@@ -333,7 +312,7 @@ static err warn_if_outdated_file(const struct planner *p, const struct template_
     const long long version = (long long)rules_program_facts(p->from.program)->version;
     if (file == NULL || !wanted->delivered || strcmp(file->name, wanted->name) != 0 ||
         (long long)latest->contract.version >= version || u->state == UPGRADE_PENDING) {
-        return err_ok();
+        return;
     }
     struct arena *a = p->from.arena;
     const char *folder =
@@ -346,7 +325,6 @@ static err warn_if_outdated_file(const struct planner *p, const struct template_
         "settings; it lacks the corrections of version %lld until you run `%s`",
         u->contract, version,
         fit_deploy_command(&p->target, arena_printf(a, "%s/%s.rules", folder, wanted->name), a));
-    return warn_of_new_defaults(p, u->contract, file);
 }
 
 static err plan_all(struct planner *p, const char *institution)
@@ -361,7 +339,7 @@ static err plan_all(struct planner *p, const char *institution)
         arena_reset(&s->arena);
         arena_reset(p->from.arena);
         TRY(version_fetch(s, bytes_text(u->contract), 0, &r));
-        TRY(warn_if_outdated_file(p, u, r));
+        warn_if_outdated_file(p, u, r);
         if (template_header_read(r->text, p->from.arena, &header) &&
             header.delivered == p->from.source.delivered &&
             strcmp(header.name, p->from.source.name) == 0) {

@@ -228,5 +228,5 @@ const struct command RETENTION_RUN = {
     OPTIONS,
     "  concordat retention run --dry-run\n"
     "  concordat retention run\n"
-    "  concordat retention run roquefort.energy --before 2027-01-01 --yes\n",
+    "  concordat retention run solar.roq --before 2027-01-01 --yes\n",
     run};

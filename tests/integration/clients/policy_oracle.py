@@ -239,8 +239,7 @@ def found(bench, world):
     d.cosigned = False
     restart(d, SCANNING, 15, lambda: append(bench.lab.path(SCANNING, "node.yaml"),
                                             "index_mib: 0\n"))
-    stems = sorted(path.stem for path in Path(harness.ROOT, "contracts").glob("*.rules")
-                   if not path.stem.startswith("solar"))
+    stems = sorted(path.stem for path in Path(harness.ROOT, "contracts").glob("*.rules"))
     contracts = [Contract(d, world, stem) for stem in dict.fromkeys(IMPORTED + stems)]
     home = {p["name"]: p["institution"] for p in json.loads(d.read("genesis.json"))["parties"]}
     for party, path in d.profile["parties"].items():

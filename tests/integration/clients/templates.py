@@ -8,6 +8,9 @@ import harness
 from harness import check, equal
 from template_files import CONTRACTS, MANAGER, RELEASED, key, new, write
 
+LAST_RELEASE = CONTRACTS / "released/0.6"
+SOLAR = f"{LAST_RELEASE}/solar.rules"  # its manager alone closes a month
+
 
 def propose(bench, path):
     return str(bench.json("proposal", "new", "contract", path,
@@ -42,9 +45,9 @@ def vat_of(bench, month):
            made=[{"meter": "roof", "energy": "100 kWh"}],
            used=[{"meter": "home", "energy": "100 kWh"}])
     submit(bench, "close", period=f"{month}-01")
-    bill = bench.json("invoice", "write", "solar.hill", month, "--member", "home",
-                      profile=bench.role(MANAGER))
-    return {float(line["vat_pct"]) for invoice in bill["bought"] for line in invoice["lines"]}
+    documents = bench.lines("row", "list", "solar.hill", "document", profile=bench.role(MANAGER))
+    return {float(one["row"]["rate"].split()[0]) for one in documents
+            if one["key"][0] == f"{month}-01" and one["key"][2] == "home"}
 
 
 def community(bench):
@@ -60,23 +63,20 @@ def community(bench):
     submit(bench, "admit", meter="roof", price="0.10 EUR/kWh")
     submit(bench, "admit", meter="home")
     change = "--settings", write(bench, "vat.yaml", "terms: {vat: 10 pct}")
-    equal(upgrade(bench, "solar", *change, "--dry-run"), (["ready"], []), "a dry run only lists")
-    listed = bench.run("proposal", "new", "upgrades", "solar", "--effective=2024-02-01", *change,
+    equal(upgrade(bench, SOLAR, *change, "--dry-run"), (["ready"], []), "a dry run only lists")
+    listed = bench.run("proposal", "new", "upgrades", SOLAR, "--effective=2024-02-01", *change,
                        "--dry-run").stdout
     check("  terms.vat: 19 pct, 10 pct from 2024-02-01 (before: 19 pct)\n" in listed, listed)
-    wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
-    equal(upgrade(bench, "solar", *wrong, "--strict", code=1), (["failed"], []),
-          "--strict proposes no value outside the template's limits")
-    _, numbers = upgrade(bench, "solar", *change)
+    _, numbers = upgrade(bench, SOLAR, *change)
     check("terms.vat: 19 pct, 10 pct from 2024-02-01" in show(bench, *numbers)[1],
-          "an upgrade to the current template is verified, and keeps the old rate")
+          "an upgrade to a later template is verified, and keeps the old rate")
     words, _, source = show(bench, *numbers)[1].partition("in everyday words")
     check("10 %" in " ".join(words.split()).replace("10%", "10 %") and "terms.vat" in source,
           "a voter reads the change in words before its source")
     vote(bench, *numbers)
     equal((vat_of(bench, "2024-01"), vat_of(bench, "2024-02")), ({19}, {10}),
           "the manager alone bills January at the old rate and February at the new one")
-    equal(upgrade(bench, "solar", *change), (["current"], []), "repeating it proposes nothing")
+    equal(upgrade(bench, SOLAR, *change), (["current"], []), "repeating it proposes nothing")
     equal(upgrade(bench, f"{RELEASED}/solar.rules", effective="2024-03-01", code=1),
           (["failed"], []), "an older template is refused")
 
@@ -146,29 +146,32 @@ def moved_tests(bench):
 def new_term(bench):
     released = f"{harness.ROOT}/contracts/released/0.4/community.rules"
     bench.run("contract", "deploy", new(bench, released, "new.term", effective="2024-01-01"))
-    _, numbers = upgrade(bench, "community")
+    template = f"{LAST_RELEASE}/community.rules"
+    _, numbers = upgrade(bench, template)
     origin, _ = show(bench, *numbers)
     check({"key": "terms.readings_by", "value": "quarter_hour"} in origin["settings"],
           "a new term gets the template's value for upgrades")
     equal((origin["status"], origin["policy"]), ("verified", "template"), "which voters can verify")
     vote(bench, *numbers)
-    equal(upgrade(bench, "community"), (["current"], []), "and which is proposed only once")
+    equal(upgrade(bench, template), (["current"], []), "and which is proposed only once")
+    wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
+    equal(upgrade(bench, "community", *wrong, "--strict", effective="2024-03-01", code=1),
+          (["failed"], []), "--strict proposes no value outside the template's limits")
 
 
 def delivered_file(bench):
     """Release 0.4's file was deployed as it is."""
     def said(template="community"):
-        return bench.run("proposal", "new", "upgrades", template, "--effective=2024-02-01",
+        return bench.run("proposal", "new", "upgrades", template, "--effective=2024-03-01",
                          "--dry-run").stderr
 
     bench.run("contract", "deploy", f"{CONTRACTS}/released/0.4/community.rules")
     warning = said()
     check(re.search(r"solar.community is not upgraded.*`concordat proposal new contract "
                     r"\S+/contracts/community.rules`", warning), "it is named with its command")
-    check("readings_by" in warning and "quarter_hour" in warning, "and the term that would change")
     check("solar.community" not in said("transfer"), "but not for another template")
-    for _ in "0.5", "this release":  # an upgrade cannot skip a version
-        vote(bench, propose(bench, f"{CONTRACTS}/community.rules"))
+    for folder in "released/0.5", "released/0.6", ".":  # an upgrade cannot skip a version
+        vote(bench, propose(bench, f"{CONTRACTS}/{folder}/community.rules"))
     check("solar.community" not in said(), "nor once that command has upgraded it")
 
 
@@ -176,7 +179,6 @@ def main(bench, _options):
     bench.up()
     community(bench)
     warnings(bench)
-    bench.raise_level()
     missing_policy(bench)
     batches(bench)
     moved_tests(bench)
@@ -185,4 +187,4 @@ def main(bench, _options):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=2)
+    harness.main(main)

@@ -564,7 +564,7 @@ def warnings(mail: Mail) -> None:
 
 
 def prune_member(story: Story, number: int) -> None:
-    """Leaves what `directory prune` does, which needs years: no version, and no erasure mark."""
+    """Leaves what `retention run` does, which needs years: no version, and no erasure mark."""
     party = f"{SOLAR}.m{number}"
     story.run("directory", "forget", party, "--contract", SOLAR, "--force", party=MANAGER)
     story.submit(MANAGER, "registry.directory", "forget", list_of=SOLAR, people=[party])
