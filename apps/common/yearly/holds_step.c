@@ -1,5 +1,5 @@
-/* Copies the holds in contracts' own tables into the register. Nothing is deleted while one is left,
- * since the other contracts would overlook it. */
+/* Copies the holds in contracts' own tables into the register. Nothing is deleted while one is
+ * left, since the other contracts would overlook it. */
 #include "apps/common/yearly/yearly.h"
 
 #include "apps/common/retention/hold_events.h"
