@@ -25,7 +25,7 @@ concordat_verify = executable(
     '../lib/crypto/consistency.c', '../lib/crypto/keyfile.c', '../lib/crypto/lines.c',
     '../lib/crypto/merkle.c', '../lib/crypto/note.c', '../lib/crypto/openssl.c',
     '../lib/crypto/policy.c', '../lib/crypto/proof.c', '../lib/crypto/random.c',
-    '../lib/crypto/secret.c', '../lib/crypto/sha256.c', '../lib/crypto/sha256_blocks.c',
+    '../lib/crypto/secret.c', '../lib/crypto/sha256.c',
     '../lib/crypto/sign.c', '../lib/crypto/statement.c', '../proto/envelope.c', 'certificate.c',
     '../proto/record.c', '../proto/wire.c', 'main.c', 'report.c', 'run.c', 'statement.c',
     'verify.c',

@@ -118,28 +118,6 @@ static void inputs_put(struct ledger *l)
     kv_batch_put(l->batch, l->kv, FAMILY_INPUTS, buf_bytes(&l->key), noted);
 }
 
-/* record_sealed_hash of two texts at once. */
-static void sealed_both(const uint8_t seal[32], struct bytes first, struct bytes second,
-                        uint8_t ret_first[32], uint8_t ret_second[32])
-{
-    struct sha256 s[2];
-    record_sealed_begin(seal, &s[0]);
-    record_sealed_begin(seal, &s[1]);
-    sha256_add_both(s, first, second);
-    sha256_end_both(s, ret_first, ret_second);
-}
-
-/* Level 1 has each text with its seal in the record, and without it in the digest. */
-static void sealed_and_plain(const uint8_t seal[32], struct bytes text, uint8_t ret_sealed[32],
-                             uint8_t ret_plain[32])
-{
-    struct sha256 s[2];
-    record_sealed_begin(seal, &s[0]);
-    sha256_init(&s[1]);
-    sha256_add_both(s, text, text);
-    sha256_end_both(s, ret_sealed, ret_plain);
-}
-
 /* The salted hashes of a record, and the digest after it. */
 static void hashes_make(const struct recording *what, const struct rules_out *out,
                         uint8_t digest[32], struct record *record, uint8_t ret_seal[32])
@@ -147,24 +125,22 @@ static void hashes_make(const struct recording *what, const struct rules_out *ou
     if (what->erased != NULL) {
         memcpy(ret_seal, what->erased->seal, 32);
         memcpy(record->trace_hash, what->erased->is.record.trace_hash, 32);
-        sealed_both(ret_seal, out->outcome, out->effects, record->outcome_hash,
-                    record->effects_hash);
-    } else if (record->salted) {
-        record_seal(what->salt, what->index, ret_seal);
-        record_sealed_hash(ret_seal, out->outcome, record->outcome_hash);
-        sealed_both(ret_seal, out->effects, out->trace, record->effects_hash, record->trace_hash);
     } else {
-        struct rules_hashes plain;
         record_seal(what->salt, what->index, ret_seal);
-        sealed_and_plain(ret_seal, out->outcome, record->outcome_hash, plain.outcome);
-        sealed_and_plain(ret_seal, out->effects, record->effects_hash, plain.effects);
-        sealed_and_plain(ret_seal, out->trace, record->trace_hash, plain.trace);
-        rules_digest_of(sha256, digest, what->event_hash, what->text_hash, &plain);
+        record_sealed_hash(ret_seal, out->trace, record->trace_hash);
     }
+    record_sealed_hash(ret_seal, out->outcome, record->outcome_hash);
+    record_sealed_hash(ret_seal, out->effects, record->effects_hash);
     if (record->salted) {
         record_digest(record, digest, what->event_hash, digest);
     } else if (what->erased != NULL) { /* that of level 1 needs the trace itself */
         memcpy(digest, what->erased->is.record.digest, 32);
+    } else { /* level 1 has each text without its seal in the digest */
+        struct rules_hashes plain;
+        sha256(out->outcome.data, out->outcome.size, plain.outcome);
+        sha256(out->effects.data, out->effects.size, plain.effects);
+        sha256(out->trace.data, out->trace.size, plain.trace);
+        rules_digest_of(sha256, digest, what->event_hash, what->text_hash, &plain);
     }
     memcpy(record->digest, digest, 32);
 }

@@ -36,7 +36,6 @@ struct tiles {
     struct grove edge[TILE_LEVELS];
     struct merkle_hash *pending; /* leaves of the block */
     size_t pending_count, pending_capacity;
-    struct sha256 pair[2]; /* leaves are hashed two at a time: an odd one waits in the first */
     struct cached *cache; /* TILES_CACHED_MAX */
     uint64_t turn;
     struct buf value;
@@ -97,11 +96,7 @@ void tiles_add(struct tiles *t, struct bytes record)
         t->pending_capacity = t->pending_capacity * 2 + 64;
         t->pending = mem_resize(t->pending, t->pending_capacity, sizeof(*t->pending));
     }
-    const size_t at = t->pending_count++;
-    merkle_leaf_begin(record, &t->pair[at % 2]);
-    if (at % 2 == 1) {
-        sha256_end_both(t->pair, t->pending[at - 1].bytes, t->pending[at].bytes);
-    }
+    merkle_leaf(record, &t->pending[t->pending_count++]);
 }
 
 static void tile_key(uint32_t level, uint64_t index, struct buf *key)
@@ -156,9 +151,6 @@ void tiles_grow(struct tiles *t, struct kv_batch *batch)
 {
     require(t != NULL);
     require(batch != NULL);
-    if (t->pending_count % 2 == 1) {
-        sha256_end(&t->pair[0], t->pending[t->pending_count - 1].bytes);
-    }
     for (size_t i = 0; i < t->pending_count; i++) {
         leaf_add(t, &t->pending[i], batch);
     }

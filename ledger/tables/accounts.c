@@ -397,9 +397,9 @@ static void touch(struct accounts *a, struct ledger_account *account)
     }
 }
 
-/* Adds a side of the posting to its account, but for the end of the chain's hash. */
+/* Adds a side of the posting to its account. */
 static void post_side(struct accounts *a, struct posting *p, struct ledger_account *account,
-                      bool credited, struct sha256 *ret_chain)
+                      bool credited)
 {
     struct posting_side *own = credited ? &p->credit : &p->debit;
     struct account_state *state = &account->posted;
@@ -415,7 +415,8 @@ static void post_side(struct accounts *a, struct posting *p, struct ledger_accou
         .counter = credited ? p->debit.account : p->credit.account,
     };
     posting_link(state, own);
-    account_chain_begin(&state->head, &link, ret_chain);
+    account_chain_add(&state->head, &link);
+    memcpy(own->chain, state->head.chain, sizeof own->chain);
     posting_note(state, a->postings * 2 + (credited ? 1 : 0));
     own->balance = state->balance;
 }
@@ -425,21 +426,10 @@ static void post(struct accounts *a, struct posting *p, struct account_state ret
 {
     struct ledger_account *debit = accounts_of(a, p->debit.account);
     struct ledger_account *credit = accounts_of(a, p->credit.account);
-    struct sha256 s[2];
     ret_before[0] = debit->posted;
-    post_side(a, p, debit, false, &s[0]);
+    post_side(a, p, debit, false);
     ret_before[1] = credit->posted;
-    if (debit == credit) { /* the second link needs the first */
-        sha256_end(&s[0], p->debit.chain);
-        memcpy(debit->posted.head.chain, p->debit.chain, sizeof(p->debit.chain));
-        post_side(a, p, credit, true, &s[1]);
-        sha256_end(&s[1], p->credit.chain);
-    } else {
-        post_side(a, p, credit, true, &s[1]);
-        sha256_end_both(s, p->debit.chain, p->credit.chain);
-        memcpy(debit->posted.head.chain, p->debit.chain, sizeof(p->debit.chain));
-    }
-    memcpy(credit->posted.head.chain, p->credit.chain, sizeof(p->credit.chain));
+    post_side(a, p, credit, true);
 }
 
 static int by_key(const void *left, const void *right)
@@ -456,22 +446,14 @@ static void sort(struct account_list *list)
     }
 }
 
-/* The leaves of two accounts. */
-static void leaves_of(const struct ledger_account *const two[2], const uint8_t *seal,
-                      struct merkle_hash ret[2])
+static void leaf_of(const struct ledger_account *account, const uint8_t *seal,
+                    struct merkle_hash *ret)
 {
-    struct sha256 s[2];
-    uint8_t salts[2][32];
+    uint8_t salt[32];
     if (seal != NULL) {
-        account_salt_begin(seal, account_key(two[0]), &s[0]);
-        account_salt_begin(seal, account_key(two[1]), &s[1]);
-        sha256_end_both(s, salts[0], salts[1]);
+        account_salt(seal, account_key(account), salt);
     }
-    for (size_t i = 0; i < 2; i++) {
-        account_leaf_begin(account_key(two[i]), &two[i]->posted.head,
-                           seal == NULL ? NULL : salts[i], &s[i]);
-    }
-    sha256_end_both(s, ret[0].bytes, ret[1].bytes);
+    account_leaf(account_key(account), &account->posted.head, seal == NULL ? NULL : salt, ret);
 }
 
 static void touched_root(struct accounts *a, const uint8_t *seal, uint8_t ret_root[32])
@@ -483,12 +465,11 @@ static void touched_root(struct accounts *a, const uint8_t *seal, uint8_t ret_ro
     }
     sort(&a->touched);
     const size_t count = a->touched.count;
-    struct merkle_hash *leaves = arena_new(&a->hashes, count + 1, sizeof(*leaves));
-    for (size_t i = 0; i < count; i += 2) {
-        struct ledger_account *first = a->touched.items[i];
-        struct ledger_account *second = i + 1 < count ? a->touched.items[i + 1] : first;
-        first->touched = second->touched = false;
-        leaves_of((const struct ledger_account *[]){first, second}, seal, &leaves[i]);
+    struct merkle_hash *leaves = arena_new(&a->hashes, count, sizeof(*leaves));
+    for (size_t i = 0; i < count; i++) {
+        struct ledger_account *account = a->touched.items[i];
+        account->touched = false;
+        leaf_of(account, seal, &leaves[i]);
     }
     buf_put(&a->leaves, leaves, count * sizeof(*leaves));
     merkle_fold(leaves, count);

@@ -6,8 +6,7 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 
-void account_chain_begin(struct account_head *head, const struct account_posting *p,
-                         struct sha256 *ret)
+void account_chain_add(struct account_head *head, const struct account_posting *p)
 {
     require(head->count < UINT64_MAX);
     head->count++;
@@ -25,54 +24,33 @@ void account_chain_begin(struct account_head *head, const struct account_posting
         .balance = htobe64((uint64_t)p->balance),
     };
     memcpy(link.chain, head->chain, sizeof link.chain);
-    sha256_init(ret);
-    sha256_add_bytes(ret, bytes_text(ACCOUNT_POSTING_TAG));
-    sha256_add(ret, &link, sizeof link);
-    sha256_add_bytes(ret, p->counter);
-}
-
-void account_chain_add(struct account_head *head, const struct account_posting *p)
-{
     struct sha256 s;
-    account_chain_begin(head, p, &s);
+    sha256_init(&s);
+    sha256_add_bytes(&s, bytes_text(ACCOUNT_POSTING_TAG));
+    sha256_add(&s, &link, sizeof link);
+    sha256_add_bytes(&s, p->counter);
     sha256_end(&s, head->chain);
-}
-
-void account_salt_begin(const uint8_t seal[32], struct bytes account, struct sha256 *ret)
-{
-    sha256_init(ret);
-    sha256_add_bytes(ret, bytes_text("concordat/leaf/v1\n"));
-    sha256_add(ret, seal, 32);
-    sha256_add_bytes(ret, account);
 }
 
 void account_salt(const uint8_t seal[32], struct bytes account, uint8_t ret[32])
 {
-    struct sha256 s;
-    account_salt_begin(seal, account, &s);
-    sha256_end(&s, ret);
-}
-
-void account_leaf_begin(struct bytes account, const struct account_head *head, const uint8_t *salt,
-                        struct sha256 *ret)
-{
-    require(account.size <= UINT32_MAX);
-    sha256_init(ret);
-    sha256_add(ret, "\x00", 1); /* a leaf: RFC 6962 section 2.1 */
-    sha256_add_u32(ret, (uint32_t)account.size);
-    sha256_add_bytes(ret, account);
-    sha256_add_u64(ret, head->count);
-    sha256_add(ret, head->chain, sizeof head->chain);
-    if (salt != NULL) {
-        sha256_add(ret, salt, 32);
-    }
+    sha256_tagged("concordat/leaf/v1\n", (struct bytes[]){bytes_of(seal, 32), account}, 2, ret);
 }
 
 void account_leaf(struct bytes account, const struct account_head *head, const uint8_t *salt,
                   struct merkle_hash *ret)
 {
+    require(account.size <= UINT32_MAX);
     struct sha256 s;
-    account_leaf_begin(account, head, salt, &s);
+    sha256_init(&s);
+    sha256_add(&s, "\x00", 1); /* a leaf: RFC 6962 section 2.1 */
+    sha256_add_u32(&s, (uint32_t)account.size);
+    sha256_add_bytes(&s, account);
+    sha256_add_u64(&s, head->count);
+    sha256_add(&s, head->chain, sizeof head->chain);
+    if (salt != NULL) {
+        sha256_add(&s, salt, 32);
+    }
     sha256_end(&s, ret->bytes);
 }
 

@@ -45,13 +45,6 @@ void account_salt(const uint8_t seal[32], struct bytes account, uint8_t ret[32])
 void account_leaf(struct bytes account, const struct account_head *head, const uint8_t *salt,
                   struct merkle_hash *ret);
 
-/* These three up to sha256_end, for who ends two at once; the first one into head->chain. */
-void account_chain_begin(struct account_head *head, const struct account_posting *p,
-                         struct sha256 *ret);
-void account_salt_begin(const uint8_t seal[32], struct bytes account, struct sha256 *ret);
-void account_leaf_begin(struct bytes account, const struct account_head *head, const uint8_t *salt,
-                        struct sha256 *ret);
-
 /* Appends the bytes that an end mark's signature is over; with a balance, of version 2. */
 void account_mark_put(const uint8_t ledger_id[32], uint64_t size, struct bytes account,
                       const struct account_head *head, const int64_t *balance, struct buf *ret);

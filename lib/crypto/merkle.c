@@ -8,23 +8,18 @@
 
 static_assert(sizeof(struct merkle_hash) == MERKLE_HASH_SIZE, "an array of hashes is packed");
 
-void merkle_leaf_begin(struct bytes record, struct sha256 *ret)
-{
-    sha256_init(ret);
-    sha256_add(ret, "\x00", 1);
-    sha256_add_bytes(ret, record);
-}
-
 void merkle_leaf(struct bytes record, struct merkle_hash *ret)
 {
     require(ret != NULL);
     struct sha256 s;
-    merkle_leaf_begin(record, &s);
+    sha256_init(&s);
+    sha256_add(&s, "\x00", 1);
+    sha256_add_bytes(&s, record);
     sha256_end(&s, ret->bytes);
 }
 
-static void node_begin(const struct merkle_hash *left, const struct merkle_hash *right,
-                       struct sha256 *ret)
+void merkle_node(const struct merkle_hash *left, const struct merkle_hash *right,
+                 struct merkle_hash *ret)
 {
     require(left != NULL);
     require(right != NULL);
@@ -32,16 +27,7 @@ static void node_begin(const struct merkle_hash *left, const struct merkle_hash 
     both[0] = 0x01;
     memcpy(both + 1, left->bytes, MERKLE_HASH_SIZE);
     memcpy(both + 1 + MERKLE_HASH_SIZE, right->bytes, MERKLE_HASH_SIZE);
-    sha256_init(ret);
-    sha256_add(ret, both, sizeof both);
-}
-
-void merkle_node(const struct merkle_hash *left, const struct merkle_hash *right,
-                 struct merkle_hash *ret)
-{
-    struct sha256 s;
-    node_begin(left, right, &s);
-    sha256_end(&s, ret->bytes);
+    sha256(both, sizeof both, ret->bytes);
 }
 
 void merkle_init(struct merkle *m)
@@ -103,16 +89,8 @@ static size_t level_up(struct merkle_hash level[], size_t count)
 {
     require(count > 1);
     size_t above = 0;
-    for (; 2 * above + 3 < count; above += 2) {
-        const struct merkle_hash *four = &level[2 * above];
-        struct sha256 s[2];
-        node_begin(&four[0], &four[1], &s[0]);
-        node_begin(&four[2], &four[3], &s[1]);
-        sha256_end_both(s, level[above].bytes, level[above + 1].bytes);
-    }
-    if (2 * above + 1 < count) {
+    for (; 2 * above + 1 < count; above++) {
         merkle_node(&level[2 * above], &level[2 * above + 1], &level[above]);
-        above++;
     }
     if (count % 2 == 1) {
         level[above] = level[count - 1];

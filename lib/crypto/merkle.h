@@ -39,9 +39,6 @@ struct merkle {
 /* The hash of a record as a leaf. Any thread. */
 void merkle_leaf(struct bytes record, struct merkle_hash *ret);
 
-/* The same up to sha256_end, for who ends two at once. */
-void merkle_leaf_begin(struct bytes record, struct sha256 *ret);
-
 /* The hash of two subtrees; ret may be one of them. Any thread. */
 void merkle_node(const struct merkle_hash *left, const struct merkle_hash *right,
                  struct merkle_hash *ret);

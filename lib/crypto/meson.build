@@ -4,7 +4,7 @@ crypto_lib = static_library(
     'account.c', 'ca_form.c', 'cert.c', 'cert_issue.c', 'cert_request.c', 'checkpoint.c', 'consistency.c',
     'cipher.c', 'erasure.c', 'jws.c', 'cert_proof.c', 'snapshot_note.c',
     'hmac.c', 'identity.c', 'keyfile.c', 'lines.c', 'merkle.c', 'note.c', 'openssl.c', 'policy.c', 'proof.c', 'public_key.c', 'random.c',
-    'secret.c', 'sha256.c', 'sha256_blocks.c', 'sign.c', 'sign_cache.c', 'sign_table.c', 'statement.c', 'tilepath.c',
+    'secret.c', 'sha256.c', 'sign.c', 'sign_cache.c', 'sign_table.c', 'statement.c', 'tilepath.c',
   ),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_ssl_dep, sodium_dep, decaf_dep, threads_dep],

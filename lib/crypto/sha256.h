@@ -3,20 +3,15 @@
 #ifndef CRYPTO_SHA256_H
 #define CRYPTO_SHA256_H
 
+#include <openssl/sha.h>
+
 #include "base/bytes.h"
 
-enum {
-    SHA256_SIZE = 32,
-    SHA256_BLOCK_SIZE = 64,
-    SHA256_HELD_MAX = 6 * SHA256_BLOCK_SIZE, /* most texts of a record are hashed at their end */
-};
+enum { SHA256_SIZE = 32 };
 
 /* A running hash; its content belongs to sha256.c. Copying the struct forks the hash. */
 struct sha256 {
-    uint32_t state[8];
-    uint64_t hashed; /* octets in state */
-    size_t held;     /* octets that wait in blocks */
-    uint8_t blocks[SHA256_HELD_MAX + SHA256_BLOCK_SIZE];
+    SHA256_CTX context;
 };
 
 /* digest = SHA-256(data). Data may be NULL when size is 0. Any thread. */
@@ -30,11 +25,6 @@ void sha256_add_u64(struct sha256 *s, uint64_t v); /* big-endian */
 
 /* Writes the digest; the context must be initialised again before its next use. */
 void sha256_end(struct sha256 *s, uint8_t digest[SHA256_SIZE]);
-
-/* sha256_add_bytes and sha256_end for two hashes, side by side: each round of one waits for the
- * round before it, so a processor with instructions for SHA-256 has time for a second one. */
-void sha256_add_both(struct sha256 s[2], struct bytes first, struct bytes second);
-void sha256_end_both(struct sha256 s[2], uint8_t first[SHA256_SIZE], uint8_t second[SHA256_SIZE]);
 
 /* digest = SHA-256(tag || parts in order). The tag is a text that ends in a newline, such as
  * "concordat/body/v1\n", so that a digest of one kind of thing is never one of another. */

@@ -46,7 +46,7 @@ def sources():
                                                      for name in ("version", "crc32c")}
     return sorted(list(base) + glob.glob(ROOT + "/rules/**/*.c", recursive=True)
                   + [f"{ROOT}/lib/crypto/{name}.c"
-                     for name in ("sha256", "sha256_blocks", "openssl", "secret")])
+                     for name in ("sha256", "openssl", "secret")])
 
 
 def command(arguments, env=None):

@@ -12,7 +12,6 @@
 #include "crypto/merkle.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
-#include "crypto/sha256_blocks.h"
 #include "crypto/sign.h"
 
 static void assert_hex(const void *data, size_t size, const char *expected)
@@ -52,12 +51,12 @@ static void sha256_gives_the_published_digests(void **state)
     }
 }
 
-enum { TEXT_MAX = 3 * SHA256_HELD_MAX + 70 };
+enum { TEXT_MAX = 300 };
 
 static const uint8_t *some_text(void)
 {
     static const uint8_t seed[randombytes_SEEDBYTES];
-    static uint8_t text[2 * TEXT_MAX];
+    static uint8_t text[TEXT_MAX];
     randombytes_buf_deterministic(text, sizeof text, seed);
     return text;
 }
@@ -85,63 +84,6 @@ static void sha256_of_any_length_and_pieces_is_that_of_libsodium(void **state)
             assert_digest(digest, text, size);
         }
     }
-}
-
-static void two_hashes_side_by_side_are_each_what_it_is_alone(void **state)
-{
-    (void)state;
-    const uint8_t *first = some_text();
-    const uint8_t *second = first + TEXT_MAX;
-    uint8_t digests[2][SHA256_SIZE];
-    for (size_t size = 0; size <= TEXT_MAX; size++) {
-        for (size_t other = size % 61; other <= TEXT_MAX; other += 61) {
-            const size_t ahead = size / (1 + other % 5);
-            struct sha256 s[2];
-            sha256_init(&s[0]);
-            sha256_init(&s[1]);
-            sha256_add(&s[0], first, ahead);
-            sha256_add_both(s, bytes_of(first + ahead, size - ahead), bytes_of(second, other));
-            sha256_end_both(s, digests[0], digests[1]);
-            assert_digest(digests[0], first, size);
-            assert_digest(digests[1], second, other);
-        }
-    }
-}
-
-static void blocks_give_the_same_on_any_processor(void **state)
-{
-    (void)state;
-    const uint8_t *text = some_text();
-    for (size_t count = 0; count < 8; count++) {
-        uint32_t here[8], anywhere[8];
-        memcpy(here, text + TEXT_MAX + count, sizeof here);
-        memcpy(anywhere, here, sizeof here);
-        sha256_blocks(here, text + count, count);
-        sha256_blocks_portable(anywhere, text + count, count);
-        assert_memory_equal(here, anywhere, sizeof here);
-    }
-}
-
-/* Also on a processor whose SHA extensions would be preferred. */
-static void lanes_give_the_same(void **state)
-{
-    (void)state;
-#if defined(__x86_64__)
-    if (__builtin_cpu_supports("avx512vl")) {
-        const uint8_t *text = some_text();
-        for (size_t count = 0; count < 8; count++) {
-            uint32_t lanes[2][8], alone[2][8];
-            memcpy(lanes, text + TEXT_MAX + count, sizeof lanes);
-            memcpy(alone, lanes, sizeof lanes);
-            sha256_blocks_lanes(lanes[0], text + count, lanes[1], text + 11, count);
-            sha256_blocks_portable(alone[0], text + count, count);
-            sha256_blocks_portable(alone[1], text + 11, count);
-            assert_memory_equal(lanes, alone, sizeof lanes);
-        }
-        return;
-    }
-#endif
-    print_message("SKIP: SHA-256 in vector lanes: this processor lacks AVX-512VL\n");
 }
 
 static void numbers_are_hashed_big_endian(void **state)
@@ -409,9 +351,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(sha256_gives_the_published_digests),
         cmocka_unit_test(sha256_of_any_length_and_pieces_is_that_of_libsodium),
-        cmocka_unit_test(two_hashes_side_by_side_are_each_what_it_is_alone),
-        cmocka_unit_test(blocks_give_the_same_on_any_processor),
-        cmocka_unit_test(lanes_give_the_same),
         cmocka_unit_test(numbers_are_hashed_big_endian),
         cmocka_unit_test(a_tag_stands_before_the_parts),
         cmocka_unit_test(ed25519_signs_as_published),
