@@ -5,7 +5,7 @@ from datetime import date
 from energy import facts, grid, model
 from energy.facts import FLATS, ROOFS, days
 from energy.member_list import per_kwh, time_price_cells, value_on
-from energy.names import meter_id, meter_name
+from energy.names import CONTRACT, meter_id, meter_name
 
 
 def calendar_text(world):
@@ -36,7 +36,8 @@ class PriceFiles:
     def import_files(self, texts, *options):
         for name, text in texts.items():
             (self.office.manager.home / name).write_text(text)
-        self.office.tell("community", "import", "prices", *texts, "--reason=Agreed", *options)
+        self.office.manager.do("community", "import", "prices", CONTRACT, *texts, "--reason=Agreed",
+                               *options)
 
     def tell_schedules(self):
         office, world = self.office, self.office.world
