@@ -34,11 +34,11 @@ def main():
         for words in (("check", path),
                       *(("fmt", "--check", file) for file in [*written, *test_files]),
                       ("test", path), *[mutation] * mutates):
-            done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
+            done = subprocess.run([sys.argv[1], "contract", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)
             if done.returncode != 0:
                 failures += 1
-                print(f"{path}: rules {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
+                print(f"{path}: contract {' '.join(words)}: exit {done.returncode}\n{done.stdout}{done.stderr}")
         print(f"{path}: {done.stdout.strip().splitlines()[-1]}")
     print(f"contracts_quality: {len(sys.argv) - 2} contracts, {failures} failures")
     return 1 if failures else 0
