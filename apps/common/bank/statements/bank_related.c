@@ -60,11 +60,13 @@ static err load(struct bank_related *r)
 static struct bank_related *open_one(const struct bank_tables *b, const char *contract)
 {
     struct bank_related *r = mem_new(1, sizeof *r);
-    r->tables.settings = (struct bank_settings){.contract = contract,
+    r->contract = mem_text(contract);
+    r->tables.settings = (struct bank_settings){.contract = r->contract,
                                                 .directory = b->settings.directory,
                                                 .needs_people = true,
                                                 .shares_account = true};
     if (session_open(b->session.given, &r->tables.session) != EXIT_DONE) {
+        free(r->contract);
         free(r);
         return NULL;
     }
@@ -219,5 +221,6 @@ void bank_related_free(struct bank_related *first)
         bank_history_done(&r->history);
         archive_done(&r->archive);
         (void)bank_tables_close(&r->tables, err_ok(), EXIT_DONE);
+        free(r->contract);
     }
 }

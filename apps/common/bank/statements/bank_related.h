@@ -5,6 +5,7 @@
 #include "apps/common/bank/orders/bank_mandate.h"
 
 struct bank_related {
+    char *contract; /* owned; the tables keep a pointer to the name */
     struct bank_tables tables;
     struct archive archive;
     struct bank_history history;
