@@ -148,15 +148,43 @@ static void decode_word(char *word, const char *encoding, char ret[SAMPLE_SIZE])
     fclose(in);
 }
 
-static void ask_for_encoding(struct text_flaw *flaw, const struct place *at, struct findings *f)
+/* Replaces the word by the first that the two code pages read differently, if a line has one. */
+static void prefer_telling_word(FILE *in, struct text_flaw *flaw)
+{
+    char line[BLOCK_BYTES];
+    bool is_telling[UINT8_MAX + 1] = {};
+    for (unsigned byte = INT8_MAX + 1; byte <= UINT8_MAX; byte++) {
+        char letter[] = {(char)byte, '\0'};
+        char western[SAMPLE_SIZE];
+        char central[SAMPLE_SIZE];
+        decode_word(letter, WESTERN, western);
+        decode_word(letter, CENTRAL, central);
+        is_telling[byte] = strcmp(western, central) != 0;
+    }
+    for (uint64_t number = 1; fgets(line, sizeof line, in) != NULL;) {
+        const char *end = line + strlen(line);
+        for (const char *at = line; at < end && number >= flaw->line; at++) {
+            if (is_telling[(uint8_t)*at]) {
+                flaw->line = number;
+                copy_word(line, at, end, flaw);
+                return;
+            }
+        }
+        number += count_lines(line, end);
+    }
+}
+
+static void ask_for_encoding(FILE *in, struct text_flaw *flaw, const char *path, struct findings *f)
 {
     char western[SAMPLE_SIZE];
     char central[SAMPLE_SIZE];
     char both[(2 * SAMPLE_SIZE) + sizeof " / "];
+    prefer_telling_word(in, flaw);
     decode_word(flaw->word, WESTERN, western);
     decode_word(flaw->word, CENTRAL, central);
+    const struct place at = {.file = path, .line = flaw->line};
     snprintf(both, sizeof both, "%s / %s", western, central);
-    find_fault(f, at, bytes_text(strcmp(western, central) == 0 ? western : both),
+    find_fault(f, &at, bytes_text(strcmp(western, central) == 0 ? western : both),
                "this is not UTF-8; save the file as UTF-8, or name its encoding, such as "
                "--encoding windows-1252 (Western Europe) or windows-1250 (Central Europe)");
     findings_suggest(f, "encoding", WESTERN);
@@ -189,7 +217,7 @@ const char *text_encoding_of(FILE *in, const char *declared, const char *path, s
                    "--encoding UTF-16LE");
         findings_suggest(f, "encoding", "UTF-16LE");
     } else {
-        ask_for_encoding(&flaw, &at, f);
+        ask_for_encoding(in, &flaw, path, f);
     }
     return NULL;
 }

@@ -85,6 +85,7 @@ static void a_mark_or_the_format_names_the_encoding(void **state)
 static void no_encoding_is_guessed(void **state)
 {
     expect_refusal(TEXT("name\nAnn\nJi\370\355;x\n"), 3, "Jiøí / Jiří");
+    expect_refusal(TEXT("name\nM\374ller\nJi\370\355;x\n"), 3, "Jiøí / Jiří");
     expect_refusal(TEXT("D\351but"), 1, "--encoding windows-1252");
     expect_refusal(TEXT("t\0s\0;\0c\0"), 1, "--encoding UTF-16LE");
     expect_refusal(TEXT("\357\273\277a\n\351"), 2, "not UTF-8");
