@@ -68,7 +68,7 @@ static int copy(const char *path, const char *contract, const char *folder)
     }
     buf_init(&content, (size_t)2 * STORED_LIST_BYTES_MAX);
     err e = read_content(path, contract, &content, &why);
-    if (!failed(e)) {
+    if (!failed(e) && content.size > 0) { /* the check refuses an empty file */
         e = content.overflow ? err_fail(&why, ERR_LIMIT, "%s is too large", path)
                              : keyfile_write_secret(target, buf_bytes(&content), &why);
     }

@@ -107,6 +107,9 @@ def saved_again(office: Office) -> None:
 
 
 def bad_files(office: Office) -> None:
+    said = office.bench.run("directory", "check", str(office.variant(b"")),
+                            "--copy-to", office.bench.folder, code=2).stderr
+    check("no row has the headings" in said, "an empty file is refused, also for a copy")
     whole = office.file.read_bytes()
     cases = [("cut off", 2, whole[:-25]),
              ("cut off", 2, whole[:whole.index(b"roof,") + 2]),
