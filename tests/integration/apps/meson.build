@@ -1,7 +1,7 @@
 scripts += {
   'guide_france': [files('guides.py'), ['--page', 'how-to/use/france.md']],
   'tutorial_settle_a_month': [files('guides.py'), ['--page', 'tutorials/settle-a-month.md']],
-  'upgrade_guide_0_5': [files('upgrade_guide_0_5.py'), []],
+  'upgrade_guide': [files('upgrade_guide.py'), []],
 }
 
 subdir('energy')
