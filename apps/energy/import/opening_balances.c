@@ -27,6 +27,7 @@ struct opening {
     struct member_trial *trial;
     struct list_import *import;
     json_t *moved, *changes;
+    const char *reason;
     bool remove_missing;
     int32_t today, floor;
     struct map accounts;
@@ -53,7 +54,7 @@ static void on_adjustment(void *ctx, struct table_row *row)
         return;
     }
     struct member_account *account = account_of(o, field_text(row, "who"));
-    if (strcmp(field_text(row, "reason"), MEMBER_LIST_REASON) != 0) {
+    if (strcmp(field_text(row, "reason"), o->reason) != 0) {
         return;
     }
     struct balance *one = arena_new(a, 1, sizeof *one);
@@ -62,14 +63,14 @@ static void on_adjustment(void *ctx, struct table_row *row)
     account->recorded = one;
 }
 
-static struct member_event event_of(const struct member_account *account, const char *amount,
-                                    int32_t day)
+static struct member_event event_of(const struct opening *o, const struct member_account *account,
+                                    const char *amount, int32_t day)
 {
     return (struct member_event){.at = account->at,
                                  .name = "adjust",
                                  .args = json_pack("{ss so ss ss ss}", "who", account->party, "day",
                                                    day_to_json(day), "kind", "opening", "amount",
-                                                   amount, "reason", MEMBER_LIST_REASON),
+                                                   amount, "reason", o->reason),
                                  .table = "adjustment",
                                  .field = "amount"};
 }
@@ -109,7 +110,7 @@ static err read_row(struct opening *o, const struct import_row *row)
     }
     if (cell != NULL && !is_zero(cell)) {
         /* For the ledger's notation. Unlike an opening balance, a sale always changes a row. */
-        const struct member_event probe = event_of(account, cell, o->today);
+        const struct member_event probe = event_of(o, account, cell, o->today);
         json_set_text(probe.args, "kind", "sale");
         TRY(member_trial_run(o->trial, probe, &amount));
     }
@@ -162,11 +163,11 @@ static err change(struct opening *o, const struct member_account *account, struc
     struct member_outcome outcome;
     for (const struct balance *b = old; b != NULL; b = b->next) {
         if (wanted.amount == NULL || b->day != wanted.day) {
-            TRY(member_trial_add(o->trial, event_of(account, NO_AMOUNT, b->day), &outcome));
+            TRY(member_trial_add(o->trial, event_of(o, account, NO_AMOUNT, b->day), &outcome));
         }
     }
     if (wanted.amount != NULL) {
-        TRY(member_trial_add(o->trial, event_of(account, wanted.amount, wanted.day), &outcome));
+        TRY(member_trial_add(o->trial, event_of(o, account, wanted.amount, wanted.day), &outcome));
         find_notice(&o->import->findings, NULL, bytes_of(NULL, 0),
                     "a positive opening balance is a member's debt, and a negative one her credit");
     }
@@ -240,7 +241,9 @@ static err plan_accounts(struct opening *o)
 err opening_balances_plan(struct member_trial *t, bool remove_missing, json_t *moved,
                           json_t *changes)
 {
+    const char *old = given_value(t->import->session->given, "balances-from");
     struct opening o = {.trial = t,
+                        .reason = moved != NULL ? old : MEMBER_LIST_REASON,
                         .import = t->import,
                         .moved = moved,
                         .changes = changes,

@@ -1,6 +1,7 @@
 #include "apps/energy/import/predecessor.h"
 
 #include "apps/common/archive/archive.h"
+#include "apps/common/bank/statements/bank_account.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/energy/import/community.h"
@@ -42,6 +43,12 @@ static err scan(struct move *v, const char *table, const char *field,
         TRY(rows_for_each(v->old.session, &all, false, &rows));
     }
     return rows.partial ? refuse_hidden(v, table) : err_ok();
+}
+
+static const char *organiser_of(struct move *v, const struct law *law)
+{
+    return arena_text(&v->import->arena,
+                      rules_party_in_role(law_today(law), bytes_text("organiser")));
 }
 
 static struct bytes month_name(const char *first_day)
@@ -139,10 +146,7 @@ static err name_unwritten(struct move *v, const char *directory)
 {
     struct folder folder = {0};
     struct archive_request request = {
-        .law = &v->old,
-        .folder = &folder,
-        .issuer = arena_text(&v->import->arena,
-                             rules_party_in_role(law_today(&v->old), bytes_text("organiser")))};
+        .law = &v->old, .folder = &folder, .issuer = organiser_of(v, &v->old)};
     err e = folder_locate(directory, v->old.session, v->old.name, &folder);
     e = failed(e) ? e : issuer_list_is_registered(&v->old, request.issuer, &request.registered);
     e = failed(e) ? e : archive_begin(&request, &v->archive);
@@ -166,17 +170,20 @@ static void on_order(void *ctx, struct table_row *row)
     }
 }
 
-static err check_paused(struct move *v, bool dry_run)
+static void tell_of_pause(struct move *v, bool is_paused, bool has_work, bool dry_run)
 {
-    struct contract_info info;
-    TRY(pause_ask(v->old.session, bytes_text(v->old.name), &info));
-    if (info.paused_since_s == 0) {
+    struct findings *f = &v->import->findings;
+    if (is_paused && has_work) {
+        find_fault(f, NULL, bytes_text(v->old.name),
+                   "this contract is paused, and takes none of that until the institutions run "
+                   "`concordat contract resume %s --propose --grace 0`",
+                   v->old.name);
+    } else if (!is_paused && !has_work) {
         (dry_run ? find_notice : find_fault)(
-            &v->import->findings, NULL, bytes_text(v->old.name),
-            "this contract could still collect its balances; before they move, the institutions "
-            "stop it with `concordat contract pause`");
+            f, NULL, bytes_text(v->old.name),
+            "this contract could still collect its balances; as the last step before they move, "
+            "the institutions stop it with `concordat contract pause`");
     }
-    return err_ok();
 }
 
 /* ---- balances ---- */
@@ -309,19 +316,133 @@ static err read_balances(struct move *v, json_t *balances)
     return err_ok();
 }
 
+/* ---- the members' bank accounts ---- */
+
+/* A list's first version lets no account wait, so a change must not come with the move. */
+static void compare_accounts(struct move *v, const struct people *before, const struct people *now)
+{
+    for (size_t i = 0; i < before->count; i++) {
+        const char *const *was = before->list[i].cells;
+        const char *name = new_name(v, was[PEOPLE_PARTY]);
+        const struct person *is = people_find(now, name != NULL ? name : was[PEOPLE_PARTY]);
+        if (is != NULL && is->cells[PEOPLE_IBAN][0] != '\0' &&
+            strcmp(holders_account(is).iban, holders_account(&before->list[i]).iban) != 0) {
+            find_fault(&v->import->findings, &is->at, bytes_text(is->cells[PEOPLE_PARTY]),
+                       "%s has another bank account in its list; move with that one, and change "
+                       "it afterwards, so that the change waits for its confirmation",
+                       v->old.name);
+        }
+    }
+}
+
+static err check_accounts(struct move *v, const char *directory)
+{
+    struct list_import *m = v->import;
+    struct folder folder = {0};
+    struct issuer_list before = {0};
+    struct people now;
+    struct findings reported = {0}; /* by the import itself */
+    TRY(folder_locate(directory, v->old.session, v->old.name, &folder));
+    const struct issuer_list_request request = {
+        .law = &v->old, .folder = &folder, .issuer = organiser_of(v, &v->old), .dry_run = true};
+    const int code = issuer_list_load(&request, &before);
+    people_read(m->path, m->law->name, &now, &reported);
+    people_bind_roles(&now, law_today(m->law));
+    if (code == EXIT_DONE && before.registered) {
+        compare_accounts(v, &before.people, &now);
+    }
+    findings_done(&reported);
+    people_done(&now);
+    issuer_list_done(&before);
+    folder_close(&folder);
+    return code == EXIT_DONE ? err_ok()
+                             : err_fail(&m->session->why, ERR_INVALID,
+                                        "the people list of %s cannot be used", v->old.name);
+}
+
+/* ---- other communities ---- */
+
+struct moved_search {
+    const char *reason; /* of a moved balance: the name of its contract */
+    bool is_found;
+};
+
+static void on_adjustment(void *ctx, struct table_row *row)
+{
+    struct moved_search *search = ctx;
+    search->is_found |= strcmp(field_text(row, "reason"), search->reason) == 0 &&
+                        strcmp(field_text(row, "amount"), "0.00 EUR") != 0;
+}
+
+static err has_taken_balances(struct move *v, const char *contract, bool *ret)
+{
+    struct law law;
+    struct rows rows = {0};
+    struct moved_search search = {.reason = v->old.name};
+    TRY(law_load(v->old.session, contract, &law));
+    const struct table_scan all = {law.programs[0], "adjustment",  NULL,
+                                   ROWS_VISIBLE,    on_adjustment, &search};
+    const bool is_candidate = community_is_template(&law) &&
+                              program_has_field(all.program, "adjustment", "reason") &&
+                              strcmp(organiser_of(v, &law), organiser_of(v, &v->old)) == 0;
+    const err e = is_candidate ? rows_for_each(v->old.session, &all, false, &rows) : err_ok();
+    law_done(&law);
+    *ret = search.is_found;
+    return e;
+}
+
+static err check_not_moved(struct move *v)
+{
+    json_auto_t *names = json_object();
+    const char *name = NULL;
+    json_t *unused = NULL;
+    TRY(bank_list_contracts(v->old.session, names));
+    json_object_del(names, v->import->law->name);
+    json_object_foreach(names, name, unused)
+    {
+        bool has_taken = false;
+        const err e = has_taken_balances(v, name, &has_taken);
+        TRY(err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e); /* another's */
+        if (has_taken) {
+            return err_fail(&v->old.session->why, ERR_CONFLICT,
+                            "the balances of %s have moved to %s, and would be collected twice; go "
+                            "on with that community, and change its settings by an upgrade",
+                            v->old.name, name);
+        }
+    }
+    return err_ok();
+}
+
+/* ---- all of it ---- */
+
 static err read_all(struct move *v, const struct predecessor_request *r, json_t *balances)
 {
     struct session *s = v->import->session;
+    struct contract_info info;
     TRY(law_load(s, r->contract, &v->old));
     if (!community_is_predecessor(&v->old) || !community_is_template(v->import->law)) {
         return err_fail(&s->why, ERR_INVALID,
                         "--balances-from moves from the template solar or solar-bill to community; "
                         "otherwise, fill in the list's column 'Opening balance'");
     }
-    TRY(check_paused(v, r->dry_run)); /* first, so that nothing changes during the other reads */
+    /* Bank commands look for objections and bookings only in their own party's contracts. */
+    if (strcmp(organiser_of(v, &v->old), organiser_of(v, v->import->law)) != 0) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "%s has another organiser than %s, so a member who has objected would be "
+                        "debited again; set up the community with `--manager %s`, and hand the "
+                        "role over after the move",
+                        v->import->law->name, v->old.name, organiser_of(v, &v->old));
+    }
+    TRY(check_not_moved(v));
+    /* First, so that nothing changes during the other reads. */
+    TRY(pause_ask(s, bytes_text(v->old.name), &info));
+    const bool is_paused = info.paused_since_s != 0;
+    const size_t faults = v->import->findings.fault_count;
     TRY(check_months(v));
     TRY(scan(v, "bank_item", "state", on_order, v));
+    tell_of_pause(v, is_paused, v->import->findings.fault_count > faults, r->dry_run);
     TRY(name_unwritten(v, r->directory));
+    TRY(check_accounts(v, r->directory));
     return read_balances(v, balances);
 }
 

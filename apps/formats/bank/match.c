@@ -201,6 +201,15 @@ static void take_unnamed_return(struct match *m, const struct line *l)
     }
 }
 
+/* A hold belongs to an order. Without one, her next debit would take this money again. */
+static bool needs_end_of_mandate(const struct match *m, const struct line *l, const char *to)
+{
+    const struct match_contract *c = &m->contracts[match_contract_of(m, to)];
+    const struct sepa_holder *holder = map_get(&c->by_party, bytes_text(match_bare(m, to)));
+    return l->cents < 0 && return_is_claimed(l->payment) && holder != NULL &&
+           holder->mandate[0] != '\0' && sepa_hold_of(l->payment->reason) != SEPA_HOLD_NONE;
+}
+
 static void take_word(struct match *m, const struct line *l, const char *to)
 {
     struct match_order *batch = map_get(&m->by_batch, bytes_text(to));
@@ -222,6 +231,12 @@ static void take_word(struct match *m, const struct line *l, const char *to)
         }
     } else if (open != NULL && open->state == MATCH_OPEN && !return_is_claimed(p)) {
         match_carry_out(m, l, open);
+    } else if (back == NULL && needs_end_of_mandate(m, l, to)) {
+        match_leave(m, l,
+                    arena_printf(&m->arena,
+                                 "its reason %s ends the debits of %s, but this contract has no "
+                                 "order to hold; remove her mandate from the list, and repeat this",
+                                 p->reason, to));
     } else {
         match_candidates_book(m, l, to, order_named(m, l));
     }

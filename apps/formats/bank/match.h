@@ -63,6 +63,7 @@ struct match_booking {
     bool undone;             /* it was returned, or is a return */
     const char *return_code; /* if the contract records it; else NULL */
     enum match_account account;
+    bool is_final; /* its contract is paused, so the entry cannot be moved from there */
 };
 
 struct movement;

@@ -1,5 +1,6 @@
 #include "apps/formats/bank/match_doubles.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -35,15 +36,28 @@ static struct bytes payment_key(const char *ref, int32_t day, char ret[KEY_SIZE]
     return bytes_text(ret);
 }
 
+static void add_copy(struct match *m, struct copy copy, const char *ref)
+{
+    char key[KEY_SIZE];
+    struct copy *c = arena_new(&m->arena, 1, sizeof *c);
+    *c = copy;
+    c->next = map_put(&m->by_payment, payment_key(ref, copy.booking.day, key), c);
+}
+
+/* The successor of a paused contract lacks its orders. So that it cannot book their returns and
+ * batches once more, those count too, and also as one entry. */
 static void add_copies(struct match *m, const struct match_booking *list, size_t count,
                        bool elsewhere)
 {
-    char key[KEY_SIZE];
     for (size_t i = count; i-- > 0;) {
-        if (!list[i].undone) {
-            struct copy *c = arena_new(&m->arena, 1, sizeof *c);
-            *c = (struct copy){.booking = list[i], .elsewhere = elsewhere};
-            c->next = map_put(&m->by_payment, payment_key(list[i].ref, list[i].day, key), c);
+        const struct copy copy = {.booking = list[i], .elsewhere = elsewhere};
+        const char *ref = list[i].ref;
+        const char *mark = strchr(ref, '#');
+        if (!list[i].undone || list[i].is_final) {
+            add_copy(m, copy, ref);
+        }
+        if (list[i].is_final && mark != NULL && isdigit((unsigned char)mark[1])) {
+            add_copy(m, copy, arena_text(&m->arena, bytes_of(ref, (size_t)(mark - ref))));
         }
     }
 }
@@ -243,12 +257,15 @@ static void ask_elsewhere(struct match *m, const struct line *l, const struct co
     const char *cause =
         twice ? arena_printf(&m->arena, "it is booked twice, here and in %s", contract)
               : arena_printf(&m->arena, "the same entry is booked in %s", contract);
-    struct match_left *left =
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "%s; if that contract uses this bank account, add --with %s; if "
-                                 "it is another payment, give --distinct '%s'",
-                                 cause, contract, l->ref));
+    const char *remedy =
+        c->booking.is_final
+            ? arena_printf(&m->arena, "that contract is paused, so give --skip '%s'", l->ref)
+            : arena_printf(&m->arena, "if that contract uses this bank account, add --with %s",
+                           contract);
+    struct match_left *left = match_leave(
+        m, l,
+        arena_printf(&m->arena, "%s; %s; if it is another payment, give --distinct '%s'", cause,
+                     remedy, l->ref));
     left->cause = cause;
     left->duplicate_of = c->booking.ref;
     left->booked_in = contract;

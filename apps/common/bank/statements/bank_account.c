@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "cli/governance/pauses.h"
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
@@ -98,7 +99,12 @@ static err read_other(struct bank_account *a, const char *contract)
     const bool recovers = bank_schema_has_recoveries(law_today(&law));
     law_done(&law);
     if (same_signer) {
+        struct contract_info info;
+        TRY(pause_ask(&b->session, bytes_text(contract), &info));
         TRY(bank_tables_read_bookings_of(b, contract));
+        for (size_t i = 0; i < b->booking_count; i++) {
+            b->bookings[i].is_final = info.paused_since_s != 0;
+        }
         bank_origins_mark(a, b, contract);
         append_bookings(&a->elsewhere, b, contract);
         json_array_append_new(a->others, json_string(contract));

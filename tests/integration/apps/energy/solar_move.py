@@ -112,18 +112,41 @@ def life_under_0_6(c):
     return debits
 
 
-def set_up_community(c):
-    folder = Path(c.bench.folder, "hill2")
-    c.run("community", "new", "hill2", "--dir", folder, "--no-key", "--manager", c.manager,
+def set_up_community(c, name="hill2", manager=None):
+    folder = Path(c.bench.folder, name)
+    c.run("community", "new", name, "--dir", folder, "--no-key", "--manager", manager or c.manager,
           "--seller=producers", "--country=AT", f"--effective={MONTHS[2]}", "--fee=0",
           "--surplus-price=0")
-    c.bench.run("contract", "deploy", f"{folder}/hill2.rules")
+    c.bench.run("contract", "deploy", f"{folder}/{name}.rules")
+
+
+def mistakes(c):
+    """After the move."""
+    def refusal(name, code):
+        return c.run("community", "import", "members", f"solar.{name}", c.list, "--dry-run",
+                     "--balances-from", c.old, code=code).stderr
+
+    set_up_community(c, "again")
+    check(f"have moved to {c.new}" in refusal("again", 1), "the balances move only once")
+    set_up_community(c, "other", manager="other.office")
+    check(f"--manager {c.manager}" in refusal("other", 2), "and only to the same organiser")
+    [dues] = c.lines("dues", "show", c.new, f"{c.new}.m{OBJECTOR}")
+    equal({one["method"] for one in dues["cases"][0]["payments"]}, {"transfer"},
+          "who has objected is asked to transfer")
+    before = c.debts(c.new)
+    [objection] = [entry for entry in c.bank.entries if entry.cents < 0]
+    earlier = c.bank.write(str(c.home / "overlap.camt"), min(e.day for e in c.bank.entries))
+    done = c.run("bank", "import", c.new, earlier, f"--assign={objection.ref}={c.new}.m{OBJECTOR}",
+                 code=(0, 1))
+    equal(done.stdout.count(f"the same entry is booked in {c.old}") > 1 and c.debts(c.new), before,
+          "a statement from before the move is not booked again")
 
 
 def dry_runs(c):
     said = c.move("--dry-run", code=2).stderr
     check(f"{MONTHS[1]:%Y-%m}" in said and "has not billed" in said, "an unbilled month is named")
     check("has open orders" in said, "and the open orders")
+    check("contract pause" not in said, "which must be settled before the pause")
     c.close_old(MONTHS[1])
     c.read(c.with_0_6, c.old, MONTHS[1])
     said = c.move("--dry-run", code=2).stderr
@@ -150,6 +173,10 @@ def move(c):
     check("contract pause" in c.move(code=2).stderr, "nothing moves before the pause")
     equal(c.debts(c.new), {}, "and nothing was recorded")
     c.bench.run("contract", "pause", c.old)
+    listed = c.list.read_text("utf-8")
+    c.list.write_text(listed.replace(play_bank.iban("FR", 5), play_bank.iban("FR", 55)), "utf-8")
+    check("another bank account" in c.move(code=2).stderr, "no account changes without its wait")
+    c.list.write_text(listed, "utf-8")
     for what in "each balance moves", "once, also if the import is repeated":
         c.move()
         equal(c.debts(c.new), {"m1": 1200, "m2": 4800, "m3": 7200, "m4": 4800, "m5": -25000,
@@ -167,9 +194,14 @@ def move(c):
 
 
 def life_in_community(c, old_debits):
-    back = c.bank.give_back(old_debits[LATE_RETURN], c.day + datetime.timedelta(6))
+    back = c.bank.give_back(old_debits[LATE_RETURN], c.day + datetime.timedelta(6), "AM04")
     c.bank.receive(back.day, 3600, play_bank.iban("FR", BY_TRANSFER), f"{c.old}.m{BY_TRANSFER}")
     statement = c.statement()
+    objection = c.home / "objection.camt"
+    objection.write_text(Path(statement).read_text("utf-8").replace("AM04", "MD06"), "utf-8")
+    said = c.run("bank", "import", c.new, objection, f"--assign={back.ref}={c.new}.m{LATE_RETURN}",
+                 "--dry-run", code=(0, 1)).stdout
+    check("remove her mandate" in said, "a later objection waits until her mandate is removed")
     c.run("bank", "import", c.new, statement, f"--assign={back.ref}={c.new}.m{LATE_RETURN}")
     equal(c.debts(c.new)["m4"], 9600, "a later return is booked in the community")
     equal(c.debts(c.new)["m3"], 3600, "and so is a transfer that quotes an old invoice")
@@ -235,6 +267,7 @@ def main(bench, _args):
     set_up_community(c)
     dry_runs(c)
     move(c)
+    mistakes(c)
     life_in_community(c, debits)
     from_key_contracts(bench)
 
