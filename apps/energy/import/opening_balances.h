@@ -1,7 +1,8 @@
 /* Makes members' opening balances agree with a member list's column `opening balance`.
  *
  * A member has at most one from lists: the row of `adjustment` with the kind "opening" and the
- * reason MEMBER_LIST_REASON, or the name of the contract that it comes from. A positive amount is what she owed. */
+ * reason MEMBER_LIST_REASON, or the name of the contract that it comes from. A positive amount is
+ * what she owed. */
 #ifndef APPS_ENERGY_IMPORT_OPENING_BALANCES_H
 #define APPS_ENERGY_IMPORT_OPENING_BALANCES_H
 

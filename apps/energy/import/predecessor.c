@@ -161,13 +161,25 @@ static err name_unwritten(struct move *v, const char *directory)
 
 static void on_order(void *ctx, struct table_row *row)
 {
-    struct move *v = ctx;
     if (strcmp(field_text(row, "state"), "open") == 0) {
-        find_fault(&v->import->findings, NULL, bytes_text(field_text(row, "batch")),
+        json_object_set_new(ctx, field_text(row, "batch"), json_true());
+    }
+}
+
+static err check_orders(struct move *v)
+{
+    json_auto_t *batches = json_object();
+    const char *batch = NULL;
+    json_t *unused = NULL;
+    TRY(scan(v, "bank_item", "state", on_order, batches));
+    json_object_foreach(batches, batch, unused)
+    {
+        find_fault(&v->import->findings, NULL, bytes_text(batch),
                    "%s has open orders in these batches; book them with `concordat bank import`, "
                    "or withdraw those that the bank will not execute",
                    v->old.name);
     }
+    return err_ok();
 }
 
 static void tell_of_pause(struct move *v, bool is_paused, bool has_work, bool dry_run)
@@ -318,19 +330,34 @@ static err read_balances(struct move *v, json_t *balances)
 
 /* ---- the members' bank accounts ---- */
 
-/* A list's first version lets no account wait, so a change must not come with the move. */
-static void compare_accounts(struct move *v, const struct people *before, const struct people *now)
+static bool is_other_account(const struct person *was, const struct person *is)
 {
-    for (size_t i = 0; i < before->count; i++) {
-        const char *const *was = before->list[i].cells;
-        const char *name = new_name(v, was[PEOPLE_PARTY]);
-        const struct person *is = people_find(now, name != NULL ? name : was[PEOPLE_PARTY]);
-        if (is != NULL && is->cells[PEOPLE_IBAN][0] != '\0' &&
-            strcmp(holders_account(is).iban, holders_account(&before->list[i]).iban) != 0) {
-            find_fault(&v->import->findings, &is->at, bytes_text(is->cells[PEOPLE_PARTY]),
-                       "%s has another bank account in its list; move with that one, and change "
-                       "it afterwards, so that the change waits for its confirmation",
+    const struct sepa_holder before = holders_account(was);
+    const struct sepa_holder now = holders_account(is);
+    return now.iban[0] != '\0' &&
+           (strcmp(now.iban, before.iban) != 0 || strcmp(now.name, before.name) != 0);
+}
+
+/* A list's first version lets no account wait, so only confirmed accounts may move. */
+static void compare_accounts(struct move *v, const struct issuer_list *before,
+                             const struct people *now)
+{
+    struct findings *f = &v->import->findings;
+    for (size_t i = 0; i < before->people.count; i++) {
+        const struct person *was = &before->people.list[i];
+        const char *party = was->cells[PEOPLE_PARTY];
+        const char *name = new_name(v, party);
+        const struct person *is = people_find(now, name != NULL ? name : party);
+        if (is != NULL && is_other_account(was, is)) {
+            find_fault(f, &is->at, bytes_text(is->cells[PEOPLE_PARTY]),
+                       "%s has another bank account or holder in its list; move with that one, and "
+                       "change it afterwards, so that the change waits for its confirmation",
                        v->old.name);
+        } else if (is != NULL && issuer_list_account(before, party).state != ACCOUNT_PAYABLE) {
+            find_fault(f, &is->at, bytes_text(is->cells[PEOPLE_PARTY]),
+                       "this bank account still waits or is disputed in %s; move once `concordat "
+                       "directory list-waiting %s` no longer has it",
+                       v->old.name, v->old.name);
         }
     }
 }
@@ -349,7 +376,7 @@ static err check_accounts(struct move *v, const char *directory)
     people_read(m->path, m->law->name, &now, &reported);
     people_bind_roles(&now, law_today(m->law));
     if (code == EXIT_DONE && before.registered) {
-        compare_accounts(v, &before.people, &now);
+        compare_accounts(v, &before, &now);
     }
     findings_done(&reported);
     people_done(&now);
@@ -439,7 +466,7 @@ static err read_all(struct move *v, const struct predecessor_request *r, json_t 
     const bool is_paused = info.paused_since_s != 0;
     const size_t faults = v->import->findings.fault_count;
     TRY(check_months(v));
-    TRY(scan(v, "bank_item", "state", on_order, v));
+    TRY(check_orders(v));
     tell_of_pause(v, is_paused, v->import->findings.fault_count > faults, r->dry_run);
     TRY(name_unwritten(v, r->directory));
     TRY(check_accounts(v, r->directory));

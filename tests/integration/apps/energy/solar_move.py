@@ -169,14 +169,25 @@ def dry_runs(c):
           "then only the VAT is left, which does not move")
 
 
+def change_account(c):
+    listed = c.list.read_text("utf-8")
+    c.list.write_text(listed.replace(play_bank.iban("FR", 5), play_bank.iban("FR", 55)), "utf-8")
+
+
+def waiting_account(c):
+    change_account(c)
+    c.run("directory", "store", c.old, c.list, "--register")
+    check("still waits" in c.move("--dry-run", code=2).stderr,
+          "an account that waits in the old list cannot move")
+
+
 def move(c):
     check("contract pause" in c.move(code=2).stderr, "nothing moves before the pause")
     equal(c.debts(c.new), {}, "and nothing was recorded")
     c.bench.run("contract", "pause", c.old)
-    listed = c.list.read_text("utf-8")
-    c.list.write_text(listed.replace(play_bank.iban("FR", 5), play_bank.iban("FR", 55)), "utf-8")
+    change_account(c)
     check("another bank account" in c.move(code=2).stderr, "no account changes without its wait")
-    c.list.write_text(listed, "utf-8")
+    c.write_list()
     for what in "each balance moves", "once, also if the import is repeated":
         c.move()
         equal(c.debts(c.new), {"m1": 1200, "m2": 4800, "m3": 7200, "m4": 4800, "m5": -25000,
@@ -269,6 +280,7 @@ def main(bench, _args):
     move(c)
     mistakes(c)
     life_in_community(c, debits)
+    waiting_account(c)
     from_key_contracts(bench)
 
 
