@@ -19,7 +19,7 @@ const euros = (locale, text) =>
   }).format(Number.parseFloat(text));
 
 async function propose(stage, ...what) {
-  return (await stage.json("propose", ...what, ...key(stage, "energie"))).proposal.number;
+  return (await stage.json("proposal", "new", ...what, ...key(stage, "energie"))).proposal.number;
 }
 
 function solar(stage, heading) {
@@ -239,7 +239,7 @@ async function contract(stage) {
     .replace("= 0.06000 EUR/kWh", "= 0.09000 EUR/kWh")
     .replace('clause 1 "The', 'clause 1 "As agreed, the');
   const file = stage.scratch("second.rules", text);
-  const number = await propose(stage, "contract", file, "--trial", "2022-10", "--note", NOTE);
+  const number = await propose(stage, "contract", file, "--backtest", "2022-10", "--note", NOTE);
   await stage.run("proposal", "vote", number, "abstain", ...key(stage, "energie")); // so both others are needed
   const french = await stage.staff({ lang: "fr", at: "#/council" });
   const sent = [];

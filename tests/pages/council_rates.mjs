@@ -2,7 +2,6 @@
 // that is older than the contract.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
 
 const CONTRACT = "rates.roquefort";
 const [OFFICE, COUNCIL] = ["rates.office", "rates.council"];
@@ -33,16 +32,6 @@ async function signedList(stage, name, ...rates) {
   return path;
 }
 
-/** A profile whose certificate names these parties, so that it may try their requests. */
-async function readerOf(stage, ...parties) {
-  const places = ["--institution-dir", stage.path("ville", "keys"), "--dir", stage.path("rates")];
-  await stage.run("certificate", "new", "rates", ...places, ...parties.map((p) => `--party=${p}`));
-  const [cert, key] = ["client.crt", "client.key"].map((name) => stage.path("rates", name));
-  const path = stage.path("rates.json");
-  writeFileSync(path, JSON.stringify({ ...stage.profile, cert, key }));
-  return path;
-}
-
 async function confirm(page) {
   await page.press("confirm");
   await page.sees("cosign.complete");
@@ -67,7 +56,7 @@ export async function cosignedRates(stage) {
   stage.ok("a list that the command has signed is co-signed in a session older than its contract");
 
   const between = await signedList(stage, "second.request", ["2025-01-01", "4 pct"]);
-  const profile = await readerOf(stage, OFFICE, COUNCIL);
+  const profile = await stage.reader(OFFICE, COUNCIL);
   const review = await stage.run("request", "sign", between, { stderr: true, profile });
   assert.match(review, /rate\/land\/2025-01-01: part changes from 3\.2 % to 4 %/);
   assert.equal((await stage.run("request", "sign", between)).trim().split("\n").length, 1);

@@ -13,10 +13,7 @@ async function exportMessages(stage, due) {
   const response = await fetch(`${stage.url()}/desk/bank-export`, {
     method: "POST",
     headers: { authorization: `Bearer ${stage.token}`, "content-type": "application/json" },
-    body: JSON.stringify({
-      options: { contract: "missing", due },
-      files: [{ name: "people.csv", role: "people", content: btoa("party,name\nann,Ann\n") }],
-    }),
+    body: JSON.stringify({ options: { contract: "missing", due } }),
   });
   return (await response.json()).messages;
 }

@@ -10,6 +10,7 @@ import { play } from "./stage.mjs";
 
 const SENDERS = ["bridge", "c", "form", "import", "python", "typescript"];
 const NO_AMOUNTS = ["2m3", "2 m 3", "2 m³", "1 000", "2 3m", "4 EUR/3"];
+const DAY_MS = 86_400_000;
 const SYMBOLS = { EUR: "€", pct: "%", m2: "m²", m3: "m³" };
 
 const symbolsOf = (unit) => unit.replace(/\w+/g, (word) => SYMBOLS[word] ?? word);
@@ -28,7 +29,10 @@ async function deploy(stage) {
   const contract = contractFor((await stage.json("ledger", "list-settings")).measures.map(({ line }) => line));
   await stage.party(PARTY);
   await stage.run("contract", "deploy", stage.scratch("every.rules", contract.text));
-  const { profile } = await stage.officer();
+  const until = new Date(Date.now() + 30 * DAY_MS).toISOString().slice(0, 10);
+  const grant = [`party=${PARTY}`, `contract=${CONTRACT}`, "place=*", `until=${until}`]; // for the mirror
+  await stage.run("proposal", "new", "action", "sight_grant", ...grant.map((one) => `--arg=${one}`));
+  const profile = await stage.reader(PARTY);
   const ledger = await stage.ledger(PARTY, { profile });
 
   const [{ arguments: declared }] = (await ledger.schema(CONTRACT)).events;

@@ -151,6 +151,17 @@ export class Lab {
     return path;
   }
 
+  /** The path of a profile whose certificate names these parties of ville, and so reads as them. */
+  async reader(...parties) {
+    const name = `reader-${parties[0]}`;
+    const places = ["--institution-dir", this.path("ville", "keys"), "--dir", this.path(name)];
+    await this.run("certificate", "new", "reader", ...places, ...parties.map((p) => `--party=${p}`));
+    const [cert, key] = ["client.crt", "client.key"].map((file) => this.path(name, file));
+    const profile = this.path(`${name}.json`);
+    writeFileSync(profile, JSON.stringify({ ...this.profile, cert, key }));
+    return profile;
+  }
+
   /** An officer of ville, who sees everything at its node. */
   async officer() {
     const places = ["--institution-dir", this.path("ville", "keys"), "--dir", this.path("night")];

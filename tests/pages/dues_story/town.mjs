@@ -44,7 +44,8 @@ export function prepareLab(day) {
   writeFileSync(desk, `#!/bin/sh\nexec env ${variables.join(" ")} '${BUILD}/cli/concordat' "$@"\n`, { mode: 0o755 });
   environment.LD_LIBRARY_PATH = [BUILD, dirname(CLOCK), process.env.LD_LIBRARY_PATH].filter(Boolean).join(delimiter);
   Object.assign(process.env, environment, { CONCORDAT_LAB_DESK: desk });
-  return ["--directory", ...Object.entries(environment).map(([name, value]) => `--env=${name}=${value}`)];
+  // The residents' pages stay open while weeks pass.
+  return ["--directory", "--set-gateway=sign_out_s=0", ...Object.entries(environment).map(([name, value]) => `--env=${name}=${value}`)];
 }
 
 /** In the page: as on a device that wakes up. Otherwise it would notice the new day within a minute. */
