@@ -199,6 +199,9 @@ def main(bench: Any, _args: object) -> None:
     deploy(bench)
     care, recovery = (Desk(bench, name, PAYER, ["noa", "els", "ida", CITY])
                       for name in (CARE, RECOVERY))
+    debtors = Path(recovery.people)  # noa is none, and the payer does not read who is
+    rows = debtors.read_text("utf-8").splitlines(keepends=True)
+    debtors.write_text("".join(row for row in rows if not row.startswith("noa,")), "utf-8")
     care.submit(CITY, *(("grant", {
         "id": who, "holder": who, "law": "Wmo", "since": "2026-01-01", "before": "2027-01-01",
         "amount": "9000 EUR", "any_period": False, "short": "full", "late": "hold", "hours": "cut"})

@@ -231,8 +231,8 @@ def thousands(town):
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')
     check("e.jsonl:2: warning" in town.run("submit", "hill.club", "east", "--as", OFFICE,
                                            "--events", events).stderr, "a file's line is named")
-    done = town.admit("hill.club", "who;fee\nclub.c;1.200\n", "--event", "east")
-    check("list.csv:2: warning: fee: '1.200 EUR'" in done.stderr, "so is a list's")
+    done = town.admit("hill.club", "who;fee\nclub.c;1.200\n", "--event", "east", code=2)
+    check("list.csv:2: '1.200'" in done.stderr and "--decimal" in done.stderr, "a list's is refused")
 
 
 def main(bench, args):

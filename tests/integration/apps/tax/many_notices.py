@@ -21,10 +21,14 @@ CORES = os.sched_getaffinity(0)
 def start(office: Any, name: str, cores: set[int], archive: str = "") -> "subprocess.Popen[str]":
     out = office.folder / name
     out.mkdir(exist_ok=True)
+    directory = office.folder / f"{archive or name}.archive"
+    if not directory.exists():
+        office.run("directory", "store", tax_roll.CONTRACT, office.folder / "people.csv",
+                   "--directory", directory)
     return subprocess.Popen(
-        [office.bench.cli, "letter", "write", "tax-notice", tax_roll.CONTRACT, office.people,
+        [office.bench.cli, "letter", "write", "tax-notice", tax_roll.CONTRACT,
          "--json", "--lang=en", f"--date={office.new_year}", "--pdf=all.pdf", "--html=all.html",
-         "--out=each", f"--directory={office.folder / ((archive or name) + '.archive')}",
+         "--out=each", f"--directory={directory}",
          f"--profile={office.bench.role(tax_roll.OFFICE)}"],
         cwd=out, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
         preexec_fn=lambda: os.sched_setaffinity(0, cores))
