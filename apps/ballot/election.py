@@ -46,17 +46,18 @@ class Election:
         roll = self.story.write(f"{self.name}/voters.csv",
                                 f"member number,name,street,postcode,city\n{rows}")
         codes = self.folder / "codes.json"
-        self.run("roll", roll, "--codes", codes, *arguments, party=REGISTRAR)
+        self.run("fix-roll", roll, "--codes", codes, *arguments, party=REGISTRAR)
         return list(json.loads(codes.read_bytes())["codes"].values())
 
     def trustee(self, verb: str, institution: str) -> Any:
         return json.loads(self.run(verb, "--secret", self.folder / f"{institution}.key", "--node",
                                    institution, "--json", party=f"{institution}.trustee"))
 
-    def follow(self, verb: str) -> Any:
-        """Runs `keys` or `count` as whichever trustee the status names first."""
+    def follow(self, step: str) -> Any:
+        """Takes the step `keys` or `count` as whichever trustee the status names first."""
+        verb = "keygen" if step == "keys" else step
         status = self.status()
-        while status["next"][0].get("trustee_step") == verb:
+        while status["next"][0].get("trustee_step") == step:
             status = self.trustee(verb, status["next"][0]["who"].removesuffix(".trustee"))
         return status
 

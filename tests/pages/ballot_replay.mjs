@@ -68,8 +68,8 @@ async function setUp(stage, id, [meta, projects, votes]) {
   const codes = `--codes=${stage.path(id, "codes.json")}`;
   mkdirSync(stage.path(id));
   await ballot("new", stage.scratch("projects.csv", sheet), ...rules, as(stage, "greffe.lac"));
-  await ballot("roll", stage.scratch("roll.csv", roll), codes, as(stage, "registre.lac"));
-  await trustees(stage, "keys", id, Array(3).fill(INSTITUTIONS).flat());
+  await ballot("fix-roll", stage.scratch("roll.csv", roll), codes, as(stage, "registre.lac"));
+  await trustees(stage, "keygen", id, Array(3).fill(INSTITUTIONS).flat());
 }
 
 export async function replay(stage) {

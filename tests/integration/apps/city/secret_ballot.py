@@ -88,8 +88,8 @@ def records(e):
 def doubtful_rolls(e):
     """A list that passes the checks fails only because it is too short."""
     def refused(words, text, *arguments):
-        fails(words, e.run, "roll", e.story.write("doubtful.csv", text), f"--codes={e.folder}/none",
-              *arguments, party=REGISTRAR)
+        fails(words, e.run, "fix-roll", e.story.write("doubtful.csv", text),
+              f"--codes={e.folder}/none", *arguments, party=REGISTRAR)
 
     for words, rows in (("listed twice", "1,Zoë Roy,1 Quai,\n"),
                         ("this name and address", '2,ZOE  ROY,"1, quai",\n'),
@@ -130,7 +130,7 @@ def set_up(story):
     assert [one["cost"] for one in e.status()["options"]] == [200050, 150000, 99950]
     doubtful_rolls(e)
     with mock.patch.dict(os.environ, BELENIOS_TOOL=str(story.folder / "absent")):
-        fails("apt install belenios-tool", e.trustee, "keys", "ville")
+        fails("apt install belenios-tool", e.trustee, "keygen", "ville")
         fails("needs 5 to", e.enrol, 4)
         e.codes = e.enrol(8, "--strict")
     letter = e.folder / "again.html"
@@ -259,15 +259,15 @@ def paper(e):
     for words, votes in (("has no row", (0, 0)), ("whole number", (0, "", 1)),
                          ("whole number", (0, -1, 1)), ("but --ballots is 3", (0, 0, 4)),
                          ("add up to 7", (3, 3, 1)), ("has to sign as well", (0, 0, 3))):
-        fails(words, e.run, "paper", totals(*votes), "--ballots=3", party=CLERK)
+        fails(words, e.run, "enter-paper", totals(*votes), "--ballots=3", party=CLERK)
     request = e.folder / "paper.request"
-    fails("", e.run, "paper", totals(0, 0, 3), "--ballots=3", "--out", request, party=CLERK)
+    fails("", e.run, "enter-paper", totals(0, 0, 3), "--ballots=3", "--out", request, party=CLERK)
     e.story.run("request", "sign", request, "--as", OBSERVER, party=OBSERVER)
     e.story.run("submit", request, party=OBSERVER)
     assert outcome() == [(4, 0, False, False), (3, 3, True, False), (2, 0, True, False)]
     before = records(e)
-    e.run("paper", totals(0, 0, 3), "--ballots=3", party=CLERK)
-    fails("give --reason", e.run, "paper", totals(0, 0, 1), "--ballots=3", party=CLERK)
+    e.run("enter-paper", totals(0, 0, 3), "--ballots=3", party=CLERK)
+    fails("give --reason", e.run, "enter-paper", totals(0, 0, 1), "--ballots=3", party=CLERK)
     assert records(e) == before
     e.story.run("ballot", "enter-paper", CONTRACT, e.name, totals(0, 0, 1), "--ballots=3",
                 "--reason=Miscounted", "--as", CLERK, "--as", OBSERVER)
