@@ -260,8 +260,11 @@ def use(desks):
     settle(ville, energie)
     serve(social)
     confine(social)
-    # Only an officer's certificate reads whole blocks.
-    ville.must("concordat ledger export ./exported --profile founding/officer.json")
+    grant = json.loads(ville.must(
+        "concordat proposal new action sight_grant --arg party=pmo.roquefort --arg contract=ledger"
+        " --arg place=blocks --arg until=$(date -d '+30 days' +%F) --json"))["proposal"]
+    energie.must(f"concordat proposal vote {grant['number']} yes")
+    ville.must("concordat ledger export ./exported")
     check(filecmp.cmp(os.path.join(ville.home, "exported", "page", "verify.js"),
                       os.path.join(harness.ROOT, "cli", "audit", "page", "verify.js")),
           "an export has its page")

@@ -86,6 +86,12 @@ class Installation:
         self.run("directory", "store", SOLAR, path, f"--owner={PARTY}",
                  *([] if changed else ["--register"]))
 
+    def raise_level(self):
+        """To the newest, below which no signed list is stored."""
+        status = self.ledger.json("status", profile=self.folder / "profile.json", codes=(0, 1))
+        for _ in range(status["level"], status["nodes"][0]["level_known"]):
+            self.ledger.decide(self.ledger.institutions[:2], "upgrade", "raise")
+
     def start(self):
         for institution in self.ledger.institutions:
             self.ledger.start_unchanged(institution.node)

@@ -432,7 +432,7 @@ static void show_finished(const struct found_files *files, bool json, struct are
     }
     printf("  %s   for people\n", profile);
     if (officer != NULL) {
-        printf("  %s   for audit, export and node transfer\n", officer);
+        printf("  %s   for node transfer and data subject requests\n", officer);
     }
     if (has_gateway) {
         printf("  %s/   for /etc/concordat-gateway\n", gateway);
@@ -468,7 +468,7 @@ const struct command FOUNDING_FINISH = {
     INSTITUTIONS_MAX,
     "Write node.yaml and the client profiles (step 4)\n\n"
     "Also combines the signatures of all institutions. The profiles are profile.json\n"
-    "for daily work, officer.json for audits, exports and `node transfer`, and\n"
+    "for daily work, officer.json for officers' tasks such as `node transfer`, and\n"
     "node/profile.json for the backup timer.",
     FINISH_OPTIONS,
     "  concordat founding finish ville.sig energie.sig social.sig --data /var/lib/concordat\n"

@@ -34,7 +34,8 @@ def fill(bench):
     party(bench, "zorgkantoor.midden", "social")
     party(bench, "gemeente.dam", "ville")
     for name in ("transfer", "care-office"):
-        bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", name + ".rules"))
+        bench.run("contract", "deploy", "--no-policy",
+                  os.path.join(harness.ROOT, "contracts/released/0.2", name + ".rules"))
     for name in ("ville", "energie"):
         bench.run("certificate", "new", "chief", "--officer", "--institution-dir",
                   bench.lab.path(name, "keys"), "--dir", bench.lab.path(name, "officer"))

@@ -46,6 +46,7 @@ def outbox_goes_on(place, relay, said, clock):
     equal(relay.recipients(), deferred, "the deferred invoices are sent, and none a second time")
     check(any(part.get_content_type() == "application/pdf"
               for part in relay.last_message().iter_attachments()), "with their PDF")
+    place.raise_level()
     place.store_list(changed=SENT)
     place.mail("--once")
     equal(relay.recipients(), [*deferred, SENT], "a changed account is noticed, and no other")

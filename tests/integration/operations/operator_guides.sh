@@ -139,7 +139,7 @@ finish_recovery() {
 
 # Takes the client port and the peer port of each institution.
 found() {
-    local name party=(--party pmo.roquefort)
+    local name party=(--party pmo.roquefort --party tom)
     for name in "${ALL[@]}"; do
         on "$name"
         concordat founding keygen "$name" --origin concordat.example/roquefort --host 127.0.0.1 \

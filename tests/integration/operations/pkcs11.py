@@ -86,7 +86,7 @@ def found(c, token):
 
 def vote(c, token):
     hall, grid, _ = (i.profile for i in c.institutions)
-    c.run(*PROPOSE, "value=true", profile=grid)
+    c.run(*PROPOSE, "value=false", profile=grid)
     c.run("proposal", "vote", 1, "yes", "--key", "hall=" + token.uri("council"), profile=hall)
     equal(c.json("proposal", "show", 1, profile=hall)["state"], "executed", "its vote counts")
 
@@ -100,7 +100,7 @@ def rotate(c, token):
                                 "governance": {"hall": token.uri("next")}}))
     c.run("key", "revoke", "ledger.hall", "--key", token.uri("council"), "--as", "hall",
           profile=hall)
-    propose = [*PROPOSE, "value=false", "--profile", hall]
+    propose = [*PROPOSE, "value=true", "--profile", hall]
     refused(c, "revoked", *propose, "--key", "hall=" + token.uri("council"))
     c.run(*propose)
     note("the rotated key, a URI in the profile, signs")
@@ -135,7 +135,7 @@ def person(c, token):
 
 def prompts(c, token):
     request = c.folder / "request"
-    c.run(*PROPOSE, "value=false", "--out", request,
+    c.run(*PROPOSE, "value=true", "--out", request,
           profile=c.institutions[1].profile)
     keys = [f"--key={token.uri(name, None)}" for name in ("next", "officer-clerk")]
     for pin, expected in (("0000", 1), (PIN, 0)):
