@@ -60,13 +60,14 @@ def tables(contract):
 def switching_on(bench, club):
     said = upgrade(bench, club, "2024-02-01", "--uses", "registry.holds", code=1)
     check("concordat upgrade raise" in said, "a low level names its remedy")
-    check("holds.rules" in said, "so does a missing register")
     settings = write(bench, "second.yaml", "name: club.second")
     said = bench.run("contract", "new", club, "--settings", settings, "--uses", "registry.holds",
-                     "--out", f"{bench.folder}/second.rules", code=2).stderr
-    check("uses.registry.holds: needs feature level 5" in said, "a new contract names the setting")
+                     "--out", f"{bench.folder}/second.rules", code=1).stderr
+    check("concordat upgrade raise" in said, "also for a new contract")
     bench.raise_level()
     bench.wait_level()
+    said = upgrade(bench, club, "2024-02-01", "--uses", "registry.holds", code=1)
+    check("holds.rules" in said, "so does a missing register")
     check(SETTING not in printed(bench, club), "without a register, the setting is off")
     bench.run("contract", "deploy", new(bench, "holds", "registry.holds"))
     check(SETTING in printed(bench, club), "with one, it is on")

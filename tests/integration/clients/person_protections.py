@@ -3,6 +3,7 @@ import base64
 import concurrent.futures
 import re
 import signal
+from pathlib import Path
 
 import harness
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -26,8 +27,10 @@ def is_accepted(reply):
 
 def reconfigure(bench, **settings):
     for node in NODES:
-        with open(bench.lab.path(node, "node.yaml"), "a", encoding="utf-8") as f:
-            f.writelines(f"{key}: {value}\n" for key, value in settings.items())
+        path = Path(bench.lab.path(node, "node.yaml"))
+        kept = [line for line in path.read_text("utf-8").splitlines(keepends=True)
+                if line.partition(":")[0] not in settings]
+        path.write_text("".join([*kept, *(f"{k}: {v}\n" for k, v in settings.items())]), "utf-8")
         bench.kill(node, signal.SIGTERM)
         bench.start(node)
         bench.wait_well()
@@ -43,8 +46,8 @@ def security_lines(log):
 def defaults(town):
     tom = Reader(town, "ville").open("tom")
     reply = submit(town, tom, "tom", "ledger", "propose", {"note": "text"})
-    check(len(reply.outcomes) == 1, "by default, a person's request to 'ledger' is recorded")
-    equal(security_lines(town.bench.log("ville")), [], "and there is no security log")
+    equal(reply, "DENIED", "by default, a person's request to 'ledger' is refused")
+    check(security_lines(town.bench.log("ville")), "and the security log is on")
 
 
 def sign_out(town):

@@ -38,7 +38,8 @@ def below_level_3(bench):
 
 
 def vote_for_deployed_contract(bench):
-    done = bench.run("proposal", "new", "policy", "care.pgb", f"{CONTRACTS}/care.access", code=1)
+    later = f"{CONTRACTS}/released/0.3/care.access"
+    done = bench.run("proposal", "new", "policy", "care.pgb", later, code=1)
     check("but care.pgb is at version 2" in done.stderr, "the version must match")
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access",
                      *key(bench, "ville"))

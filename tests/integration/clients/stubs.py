@@ -109,7 +109,7 @@ def typescript(bench: harness.Bench, names: list[str], calls: str) -> str:
 
 def main(bench: harness.Bench, _args: Any) -> None:
     """Typed stubs in Python and TypeScript, checked and run."""
-    bench.up(3)
+    bench.up(3, person_quota_mib=0)  # a party also calls the stub of 'ledger'
     schemas = deploy_all(bench)
     calls = {name: call_of(name, told) for name, told in schemas.items() if event_of(told)}
     with ThreadPoolExecutor() as pool:
