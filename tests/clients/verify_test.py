@@ -48,7 +48,7 @@ def main():
         assert said[ours] == also[theirs], ours
     assert [v["institution"] for v in said["cosigned"]] == ["ville", "enedis", "sigra"]
     for name in ("statement", "part.statement", "none.statement"):
-        code, said, also = both.run("statement", "show", golden(name))
+        code, said, also = both.run("statement", golden(name))
         assert code == PROVED, said
         assert (said["closing_quanta"], said["ended"]) == (also["closing"], also["ended"])
         assert said["account"].startswith("solar.roquefort/wallet[c")
