@@ -6,10 +6,10 @@
 #include "base/bytes.h"
 
 enum job_callers {
-    JOB_ANYBODY,   /* a person's session, or a token */
-    JOB_MANAGERS,  /* the session of a party in `managers`, or a token */
-    JOB_STAFF,     /* a token */
-    JOB_INVITERS,  /* a manager's session; JOB_GUARD runs in it, then the registrar's job */
+    JOB_ANYBODY,  /* a person's session, or a token */
+    JOB_MANAGERS, /* the session of a party in `managers`, or a token */
+    JOB_STAFF,    /* a token */
+    JOB_INVITERS, /* a manager's session; JOB_GUARD runs in it, then the registrar's job */
 };
 
 enum job_kind {

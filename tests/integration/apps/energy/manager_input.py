@@ -232,7 +232,8 @@ def thousands(town):
     check("e.jsonl:2: warning" in town.run("submit", "hill.club", "east", "--as", OFFICE,
                                            "--events", events).stderr, "a file's line is named")
     done = town.admit("hill.club", "who;fee\nclub.c;1.200\n", "--event", "east", code=2)
-    check("list.csv:2: '1.200'" in done.stderr and "--decimal" in done.stderr, "a list's is refused")
+    check("list.csv:2: '1.200'" in done.stderr and "--decimal" in done.stderr,
+          "a list's is refused")
 
 
 def main(bench, args):
