@@ -96,9 +96,6 @@ def bring_up_to_date(bench, said):
     if is_old:
         export_orders(bench, said, 2)
     raise_to_newest(bench)
-    if is_old:
-        for name in "closed_books", "strict_reads":
-            carry(bench, "action", "setting_change", f"--arg=name={name}", "--arg=value=true")
     deploy_registers(bench)
     upgrade_delivered_file(bench, "tax")
     equal(export_orders(bench, said, 0).stdout, "nothing to order\n", "the tax office can work")
@@ -109,3 +106,8 @@ def bring_up_to_date(bench, said):
     now = bench.trial_balance()["lines"]
     equal([line for line in balances if line not in now], [], "no balance has changed")
     check(bench.json("ledger", "audit", bench.nodes[0])["ok"], "and the audit finds nothing wrong")
+    if is_old:
+        for name in "closed_books", "strict_reads":
+            carry(bench, "action", "setting_change", f"--arg=name={name}", "--arg=value=true")
+        refusal = bench.run("account", "show", "transfer.roquefort/wallet[lea]", code=1).stderr
+        check("OTHERS_DATA" in refusal, "after the votes, a certificate reads only as its parties")

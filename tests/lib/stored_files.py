@@ -254,14 +254,19 @@ def save_invoices(bench):
     check("Move from solar to community" in refusal, refusal)
 
 
-def verify(bench, said, has_released_templates):
-    """Work continues with each file, once the ledger has moved on."""
+def verify(bench, said):
+    """What needs no upgrade continues, once the ledger has moved on."""
     with contextlib.chdir(bench.lab.path("stored")):
         if Path("signed").exists():
             save_invoices(bench)
+        continue_backups(bench, said)
+
+
+def work_on(bench, said, has_released_templates):
+    """Work continues with each other file, at the newest level."""
+    with contextlib.chdir(bench.lab.path("stored")):
         if has_released_templates:
             upgrade_contracts(bench, said)
-        continue_backups(bench, said)
         submit(bench, ["grid2"], "own.mandates", "check_card", hash=card_hash())
         Path("amended.txt").write_text("Garage, 24 m²\n")
         amended = bench.json("document", "certify", "own.documents", "amended.txt", "--as=boss",

@@ -250,7 +250,9 @@ def main(bench, args):
             same_files(bench, said)
         goes_on(bench, clock, said)
         if "stored" in said:
-            stored_files.verify(bench, said, has_released_templates)
+            stored_files.verify(bench, said)
+            fixture_upgrade.raise_to_newest(bench)
+            stored_files.work_on(bench, said, has_released_templates)
         if os.path.basename(path) not in BETWEEN_RELEASES | OLDER_LAYOUTS:
             fixture_upgrade.bring_up_to_date(bench, said)
         bench.down()

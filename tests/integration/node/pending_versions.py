@@ -53,11 +53,9 @@ def override(bench: Any) -> None:
     c = Club(bench, "override")
     c.change(month(6), days=6)
     c.change(month(9), days=9)
-    check("repeat this command" in c.change(month(3), fee=3).stdout, "an earlier day is accepted")
-    for day in month(6), month(9):
-        equal(c.unfinished(), [str(day)], "the list warns that the change would end")
-        c.change(month(3), fee=3)
-    check("current" in c.change(month(3), fee=3).stdout and not c.unfinished(), "reruns finish it")
+    c.change(month(3), fee=3)
+    check("current" in c.change(month(3), fee=3).stdout and not c.unfinished(),
+          "an earlier day is accepted, and reaches the later periods")
     equal([c.on(month(n))[1:] for n in (0, 3, 6, 9)], [(1, 1), (3, 1), (3, 6), (3, 9)],
           "each period has its own settings and the change")
     equal(bench.json("proposal", "show", "3", "--no-backtest")["difference"]["compared_with"], 1,
@@ -67,7 +65,7 @@ def override(bench: Any) -> None:
     for _ in range(2):
         c.change(month(12), days=12)
     equal([c.on(month(n))[1:] for n in (7, 9, 12)], [(7, 6), (7, 9), (7, 12)],
-          "another upgrade finishes an unfinished one")
+          "two changes add up")
     check("terms.days" in c.change(month(11), "--dry-run", days=5).stderr,
           "replacing a voted value is reported")
 
@@ -100,9 +98,6 @@ def repair(bench: Any) -> None:
     check("past values" in c.change(month(-4), "--repair", fee=9, code=1).stdout,
           "and cannot change past terms")
     c.change(month(-60), "--repair", desk="bob")
-    equal((c.on(month(0)), c.unfinished()), (("ann", 2, 1), [str(month(-3))]),
-          "a newer version with an earlier date is not in force today")
-    c.change(month(-60), "--repair", desk="bob")
     equal([c.on(month(n)) for n in (-6, 0)], [("bob", 1, 1), ("bob", 2, 1)],
           "the repair reaches every period")
 
@@ -133,7 +128,9 @@ def files(bench: Any) -> None:
     check("use a profile" in bench.run(*command, "--offline", code=2).stderr,
           "the pending version alone does not tell the earlier settings")
     made = bench.json(*command)
-    for version in made, *made["later"]:
+    bench.run("contract", "deploy", made["file"])
+    equal(c.unfinished(), [str(month(6))], "the list warns that the change would end")
+    for version in made["later"]:
         bench.run("contract", "deploy", version["file"])
     equal([c.on(month(n))[1:] for n in (3, 6)], [(3, 1), (3, 6)], "contract new writes each period")
 
@@ -169,10 +166,9 @@ def one_round(bench: Any) -> None:
     c = Club(bench, "chained")
     c.change(month(6), days=6)
     c.change(month(9), days=9)
-    bench.raise_level()
     c.change(month(3), key(bench.nodes[0]), fee=3)
     numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
-    equal(len(numbers), 3, "at level 5, one command proposes a version for each period")
+    equal(len(numbers), 3, "one command proposes a version for each period")
     equal(bench.json("proposal", "show", numbers[1])["after"], int(numbers[0]),
           "each follows the one before")
     bench.run("proposal", "vote", *numbers, "yes", key(bench.nodes[1]))
@@ -189,4 +185,4 @@ def main(bench: Any, _options: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main, level=4)
+    harness.main(main)
