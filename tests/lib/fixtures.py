@@ -37,6 +37,9 @@ def extract(bench, path, folder):
     for command in (asked["command"] for asked in said.get("asked", ())):
         if command[1:2] != ["show"]:
             command[:1] = RENAMED.get(command[0], command[0]).split()
+    for question in list(said.get("lasting", ())):
+        name, _, rest = question.partition(" ")
+        said["lasting"][f"{RENAMED.get(name, name)} {rest}"] = said["lasting"].pop(question)
     clock = process_clock.Clock(bench, 0)
     clock.ahead = said["made"] + 60 - int(time.time())
     clock.set(clock.ahead)

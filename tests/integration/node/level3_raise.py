@@ -108,17 +108,19 @@ def test(bench, _args):
                                 f"name={name}", "--arg", "after=3600s")["outcomes"][0]["position"])
                  for name in "abcd"]
     commands_catch_key_mistakes(bench, api)
-    check("needs feature level 3" in
-          bench.run("erasure", "new", "request", *positions, code=2).stderr,
-          "level 2 erases one request at a time")
+    check("concordat upgrade raise" in
+          bench.run("erasure", "new", "request", *positions, code=1).stderr,
+          "the command erases only at the newest level")
     set_timers(bench, api, 8000)
     a_limit_is_announced(bench)
     bench.raise_level()
     bench.wait_level()
     check("strict reads are off" in bench.run("status", code=(0, 1)).stdout, "status says so")
-    one_vote_erases_a_list(bench, positions)
     set_timers(bench, api, 4000)
     payments_pass_a_backlog(bench, api, clock, 12004)
+    for _ in range(3, harness.CURRENT_LEVEL):
+        bench.raise_level()
+    one_vote_erases_a_list(bench, positions)
     an_untested_successor_is_reported(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"],
           "an audit replays all of it")

@@ -35,7 +35,7 @@ class Case:
         return "--config", self.bench.lab.path(node or self.node, "node.yaml")
 
     def backup(self, *words, code=0):
-        return self.bench.run("backup", "new", *words, profile=self.client, code=code)
+        return self.bench.run("backup", *words, profile=self.client, code=code)
 
     def concordatd(self, *options, node=None):
         return subprocess.run([self.bench.lab.facts["concordatd"], *self.config(node), *options],
@@ -66,23 +66,24 @@ def take_snapshot(case):
 
 def stale_backup(case):
     folder = case.path("stale")
-    current = json.loads(case.backup(folder, *case.config(case.bench.nodes[1]), "--json").stdout)
-    done = case.backup(folder, *case.config(), "--keep", "1", "--json")
+    taken = case.backup("new", folder, *case.config(case.bench.nodes[1]), "--json")
+    current = json.loads(taken.stdout)
+    done = case.backup("new", folder, *case.config(), "--keep", "1", "--json")
     stale = json.loads(done.stdout)
     check("is stale: its last block is 0 h" in done.stderr,
           f"a stopped node is backed up, with its age: {done.stderr.strip()}")
     check(stale["stale"] and not current["stale"], "--json marks it as stale")
-    case.backup(folder, *case.config(), "--keep", "1", "--allow-stale")
+    case.backup("new", folder, *case.config(), "--keep", "1", "--allow-stale")
     listed = json.loads(case.backup("list", folder, "--json").stdout)["backups"]
     check([b["height"] for b in listed] == [current["height"], stale["height"]],
           "it displaces a stale backup, but not one that reaches further")
     check(listed[1]["current_at"] == listed[1]["time"], "it is dated by its last block")
     case.backup("verify", folder)
-    said = case.backup(case.backups, "--data", case.data, "--node", "removed", "--require-current",
-                       code=1).stderr
+    said = case.backup("new", case.backups, "--data", case.data, "--node", "removed",
+                       "--require-current", code=1).stderr
     check("is stale" in said and os.listdir(case.backups) == ["lock"],
           "--require-current keeps nothing, also of a node that the profile no longer lists")
-    case.backup(case.backups, *case.config(), "--require-current", "--allow-stale", code=2)
+    case.backup("new", case.backups, *case.config(), "--require-current", "--allow-stale", code=2)
 
 
 def damaged_log(case):
@@ -191,7 +192,7 @@ def main(bench, _args):
     bench.up(3, checkpoint_bytes=65536, log_segment_bytes=1 << 20)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     case = Case(bench)
-    case.backup(case.path("early"), *case.config())
+    case.backup("new", case.path("early"), *case.config())
     pay(bench, "before-snapshot")
     pay(bench, PERSON)
     take_snapshot(case)
@@ -208,8 +209,8 @@ def main(bench, _args):
     check(logged, "the officer's read is in the access log")
     pathlib.Path(case.path("key")).touch(0o600)
     pathlib.Path(case.path("key")).write_text(os.urandom(32).hex())
-    case.backup(case.backups, *case.config())
-    case.backup(case.path("encrypted"), *case.config(), "--key", case.path("key"))
+    case.backup("new", case.backups, *case.config())
+    case.backup("new", case.path("encrypted"), *case.config(), "--key", case.path("key"))
     age_by_data(case)
 
     late = pay(bench, "after-backup")
