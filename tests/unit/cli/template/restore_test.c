@@ -165,8 +165,7 @@ static void released_contracts_follow_the_current_ones(void **state)
             release();
         }
     }
-    assert_string_equal(arena_text(&arena, buf_bytes(&impossible)),
-                        "solar-bill 0.1; vote 0.2; vote 0.1; ");
+    assert_string_equal(arena_text(&arena, buf_bytes(&impossible)), "vote 0.2; vote 0.1; ");
     buf_done(&impossible);
 }
 
