@@ -303,7 +303,7 @@ def upgrade_contracts(bench, story, books):
         books.check_unchanged(f"after step {step}")
     check("warning" not in follow(bench, 4), "no upgrade is unfinished")
     after = templates(bench)
-    equal(sorted(after[name].split()[0] for name in before if before[name] != after[name]),
+    equal(sorted(after[name].split()[1] for name in before if before[name] != after[name]),
           ["care", "care-office", "care-recovery", "community", "documents"],
           f"of {len(before)} contracts from templates, those with a new version are upgraded")
 
