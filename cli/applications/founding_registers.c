@@ -70,6 +70,9 @@ static err add_register(const struct register_template *r, struct template_input
 err founding_add_registers(const struct given *g, struct genesis *genesis, struct arena *a,
                            struct errtext *reterr)
 {
+    if (genesis->node_count == 0) { /* it is refused when it is made */
+        return err_ok();
+    }
     for (size_t i = 0; i < sizeof REGISTERS / sizeof *REGISTERS; i++) {
         struct template_input in;
         err e = template_input_open_named(g, NULL, REGISTERS[i].template, NULL, &in, reterr);

@@ -238,8 +238,6 @@ struct sentences sentences_rule(const struct proposal_shown *p, const struct rea
     const uint64_t earliest = stated ? p->rule.earliest_ns : p->from_ns;
     if (stated && p->state == PROPOSAL_STATE_OPEN) {
         add_votes(&all, &p->rule, r);
-    } else if (p->state == PROPOSAL_STATE_OPEN) {
-        add(&all, row(r, "rule.unstated"));
     }
     if (earliest != 0) {
         add(&all, FILL(r, row(r, "rule.earliest"), {"time", reader_time(r, earliest)}));

@@ -1,6 +1,5 @@
 #include "gateway/jobs/table.h"
 
-/* The earlier names of commands print nothing when they fail, which responses rely on. */
 /* clang-format off */
 static const struct job JOBS[] = {
     {"invite", JOB_INVITERS, "party register-invitations --json", {

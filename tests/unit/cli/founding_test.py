@@ -371,6 +371,8 @@ def two_hosts(folder):
         keys(name, f"{name}.one", "--host", f"{name}.example")
     keys("social", "social.none", "--no-node")
     keys("energie", "energie", "--no-node")
+    keys("ville", "ville.none", "--no-node")
+    check("node" in join("ville.none", "social.none", "energie", code=2), "a ledger needs nodes")
     check("takes no host" in keys("x", "x", "--no-node", "--host", "x.example", code=2),
           "a member without a node has no address")
     check("another server" in keys("x", "x", "--host", "x.example", "--second-host", "x.example",
