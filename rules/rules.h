@@ -104,7 +104,7 @@ uint32_t rules_registry_level(const struct rules_registry *registry);
 
 /* The language grows with the levels of the ledger (section 19). A text is compiled by the level
  * at which it was deployed, for ever: that decides what it may say, and the words of a refusal. */
-enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 5 };
+enum { RULES_LEVEL_FIRST = 1, RULES_LEVEL_LAST = 6 };
 
 struct rules_env {
     const struct rules_registry *registry; /* must outlive every program */

@@ -33,13 +33,16 @@
     X(5, "0.5.0", false,                                                                           \
       "pausing a contract, and cancelling its timers; timers fire within a budget, and yield to "  \
       "other contracts' requests; contracts page through tables with first; secret tables in "     \
-      "read policies; proposals that follow each other; votes that name their content")
+      "read policies; proposals that follow each other; votes that name their content")            \
+    X(6, "0.7.0", false,                                                                           \
+      "legal holds stop erasures and prunings; a version keeps its predecessor's read policy; "    \
+      "revocations end all that a key allowed; contracts of up to 512 KiB")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),
     LEVELS(LEVEL_ENUM)
 #undef LEVEL_ENUM
-        LEVEL_KNOWN = LEVEL_5,
+        LEVEL_KNOWN = LEVEL_6,
     LEVEL_LIMIT = 1000, /* guards against a mistyped level */
     LEVELS_EVER_MAX = 16,
 };

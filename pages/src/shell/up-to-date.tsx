@@ -11,7 +11,7 @@ import { isKindOf, serviceName } from "./presentation";
 import { visit } from "./visit";
 import { t, UserError } from "./words";
 
-const CURRENT_LEVEL = 5;
+const CURRENT_LEVEL = 6;
 
 interface Needs {
   /** Each is "event" or "event.argument". */
