@@ -284,8 +284,8 @@ static err write_advice(struct remittance *r, const struct transfer *t)
         if (!archived) {
             return err_ok();
         }
-        complain(EXIT_DONE,
-                 "%s: the transfer was withdrawn or returned after this advice was issued", name);
+        report_warning("%s: the transfer was withdrawn or returned after this advice was issued",
+                       name);
     }
     TRY(letters_begin(l, &letter));
     r->document = d;

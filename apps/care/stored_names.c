@@ -51,7 +51,7 @@ json_t *stored_names_find(struct law *care, const char *reader, json_t *parties)
         e = in_force_each(care, &folder, take_list, &search);
     }
     if (failed(e)) {
-        complain(EXIT_DONE, "names are left out: %s", s->why.text);
+        report_warning("names are left out: %s", s->why.text);
     }
     folder_close(&folder);
     return search.names;

@@ -106,25 +106,23 @@ static err report_readings(struct closing *c)
     const char *estimated = find_parties(c, READING_SUBSTITUTES);
     const char *outside = find_parties(c, READING_OUTSIDE);
     if (incomplete != NULL) {
-        complain(EXIT_DONE,
-                 "%s is incomplete, because readings are missing for %s; after importing them, "
-                 "close it again to bill the difference",
-                 period, incomplete);
+        report_warning(
+            "%s is incomplete, because readings are missing for %s; after importing them, "
+            "close it again to bill the difference",
+            period, incomplete);
     }
     if (incomplete != NULL && s->period.months > 1) {
-        complain(EXIT_DONE, "once %s is closed, its months cannot be billed singly", period);
+        report_note("once %s is closed, its months cannot be billed singly", period);
     }
     if (estimated != NULL) {
-        complain(EXIT_DONE,
-                 "%s has estimated or provisional readings for %s; after importing the final "
-                 "ones, close it again to bill the difference",
-                 period, estimated);
+        report_warning("%s has estimated or provisional readings for %s; after importing the final "
+                       "ones, close it again to bill the difference",
+                       period, estimated);
     }
     if (outside != NULL) {
-        complain(EXIT_DONE,
-                 "%s is billed for readings outside the membership; import the meter files "
-                 "again, then close the period",
-                 outside);
+        report_warning("%s is billed for readings outside the membership; import the meter files "
+                       "again, then close the period",
+                       outside);
     }
     return err_ok();
 }
@@ -276,11 +274,11 @@ static err report_unlisted(struct closing *c)
         }
     }
     if (names.count > 0) {
-        complain(EXIT_DONE,
-                 "%s: erased or removed from the list, and an invoice without a name is not valid; "
-                 "store the list with that row again, using `concordat directory store --readmit`, "
-                 "before you run `concordat invoice write`",
-                 name_list_text(&names, &s->arena));
+        report_warning(
+            "%s: erased or removed from the list, and an invoice without a name is not valid; "
+            "store the list with that row again, using `concordat directory store --readmit`, "
+            "before you run `concordat invoice write`",
+            name_list_text(&names, &s->arena));
     }
     registry_entries_done(&entries);
     return session_is_hidden(c->law.session, e) ? err_ok() : e;

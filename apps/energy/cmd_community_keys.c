@@ -68,10 +68,10 @@ static err write_file(struct writing *w, const struct key_column *producer, stru
     }
     TRY(proofs_write(path, buf_bytes(text), &s->why));
     if (w->layout.expects_whole && facts.below_whole > 0) {
-        find_notice(&w->findings, &(struct place){.file = path}, bytes_of(NULL, 0),
-                    "the coefficients add up to less than 100 %% in %zu of %zu periods; the grid "
-                    "operator may require exactly 100 %%",
-                    facts.below_whole, facts.periods);
+        find_warning(&w->findings, &(struct place){.file = path}, bytes_of(NULL, 0),
+                     "the coefficients add up to less than 100 %% in %zu of %zu periods; the grid "
+                     "operator may require exactly 100 %%",
+                     facts.below_whole, facts.periods);
     }
     json_array_append_new(w->files,
                           json_pack("{so ss* sI}", "path", show_text(bytes_text(path)), "producer",

@@ -448,7 +448,7 @@ static void report(struct setup *s)
         print_next_steps(s);
         (void)fflush(stdout); /* the warnings have scrolled away, so they come last again */
         for (size_t i = 0; i < json_array_size(warnings); i++) {
-            complain(EXIT_DONE, "warning: %s", json_string_value(json_array_get(warnings, i)));
+            report_warning("%s", json_string_value(json_array_get(warnings, i)));
         }
     }
 }

@@ -110,8 +110,8 @@ static err read_seller(struct billing *b, struct law *law, struct seller *seller
         TRY(seller_check_settled(seller));
     }
     if (failed(seller_check_retained(seller))) {
-        complain(EXIT_DONE, "warning: %s; only held and unpaid ones remain of this period",
-                 law->session->why.text);
+        report_warning("%s; only held and unpaid ones remain of this period",
+                       law->session->why.text);
     }
     return read_payments(b, law, seller->period);
 }
@@ -121,8 +121,8 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
     struct seller seller;
     *ret = read_seller(b, law, &seller);
     if (!failed(*ret) && seller.period.months != b->period.months && !b->given->json) {
-        complain(EXIT_DONE, "%s was billed as part of %s, which is shown", b->given->arguments[1],
-                 seller_period_text(&b->texts, seller.period));
+        report_note("%s was billed as part of %s, which is shown", b->given->arguments[1],
+                    seller_period_text(&b->texts, seller.period));
     }
     if (!failed(*ret) && seller.partial && !given_has(b->given, "member")) {
         session_note_filtered(

@@ -326,8 +326,8 @@ static void check_account(struct letters *l)
     const char *given = contacts_find(&l->issuing.list.people, l->issuing.issuer, &l->arena).iban;
     char iban[SEPA_ID_SIZE];
     if (given != NULL && given[0] != '\0' && iban_parse(given, iban) != NULL) {
-        complain(EXIT_DONE, "payment instructions need a valid IBAN in the column 'iban': %s",
-                 l->issuing.issuer);
+        report_warning("payment instructions need a valid IBAN in the column 'iban': %s",
+                       l->issuing.issuer);
     }
 }
 

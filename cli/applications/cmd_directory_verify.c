@@ -159,9 +159,8 @@ static err verify_folder(struct verification *v)
                         c->folder.path);
     }
     if (c->code != EXIT_DONE && c->folder.fallback[0] != '\0') {
-        complain(
-            EXIT_DONE,
-            "warning: nothing in '%s' names a ledger, so it may be another ledger's, such as a "
+        report_warning(
+            "nothing in '%s' names a ledger, so it may be another ledger's, such as a "
             "rehearsal's. Check the profile before you store a list: that would claim the folder",
             c->folder.path);
     }

@@ -47,13 +47,13 @@ static void print_summary(const struct given *g, struct letters *l)
     const size_t count = output_count(l->output);
     const size_t incomplete = l->issuing.notices[ISSUING_INCOMPLETE].count;
     if (l->unaddressed > 0 && !l->issuing.list.found) {
-        complain(EXIT_DONE,
-                 "letters that lack an address: %zu; %s has no stored list here, so store it with "
-                 "`concordat directory store`",
-                 l->unaddressed, l->issuing.issuer);
+        report_warning(
+            "letters that lack an address: %zu; %s has no stored list here, so store it with "
+            "`concordat directory store`",
+            l->unaddressed, l->issuing.issuer);
     } else if (l->unaddressed > 0) {
-        complain(EXIT_DONE, "letters that lack an address: %zu; the people list has none for %s",
-                 l->unaddressed, l->first_unaddressed);
+        report_warning("letters that lack an address: %zu; the people list has none for %s",
+                       l->unaddressed, l->first_unaddressed);
     }
     if (g->json) {
         show_json_line(json_pack("{sI sI sO sI sI sI sI}", "letters", (json_int_t)count,
@@ -73,9 +73,8 @@ static void print_summary(const struct given *g, struct letters *l)
     printf("%s\n", preview ? "; write them with --pdf FILE" : "");
     if (incomplete > 0 && !preview) {
         fflush(stdout);
-        complain(EXIT_DONE,
-                 "%zu of them written but not issued: complete them before you post them",
-                 incomplete);
+        report_warning("%zu of them written but not issued: complete them before you post them",
+                       incomplete);
     }
 }
 

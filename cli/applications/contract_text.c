@@ -98,7 +98,7 @@ void contract_print_changes(struct session *s, const struct proposal_shown *p,
     const struct reading_request request = {.locale.language = r->language};
     if (failed(read_with_earlier(s, proposal_argument(p, "text"), proposal_awaited(p), request,
                                  reading_print_changes))) {
-        complain(EXIT_DONE, "warning: the changes cannot be put into words: %s", s->why.text);
+        report_warning("the changes cannot be put into words: %s", s->why.text);
     }
 }
 

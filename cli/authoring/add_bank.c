@@ -82,17 +82,15 @@ static err check_names(const struct addition *add, struct errtext *reterr)
 static void advise(const struct addition *add)
 {
     const struct bytes party = add->party;
-    complain(EXIT_DONE,
-             "note: to test them, put this line into a file of the contract's test folder: "
-             "include bank_tests(orderer: \"%.*s\", booker: \"%.*s\", credit: %s, debt: %s, "
-             "collects: true, writes_off: false) from clause %u",
-             BYTES_ARG(party), BYTES_ARG(party), add->account, add->account, add->first_clause);
-    complain(EXIT_DONE, "note: %s will read every account of %s", add->signer, add->account);
+    report_note("to test them, put this line into a file of the contract's test folder: "
+                "include bank_tests(orderer: \"%.*s\", booker: \"%.*s\", credit: %s, debt: %s, "
+                "collects: true, writes_off: false) from clause %u",
+                BYTES_ARG(party), BYTES_ARG(party), add->account, add->account, add->first_clause);
+    report_note("%s will read every account of %s", add->signer, add->account);
     if (!program_family(add->file->program, bytes_text(add->account))->unlimited) {
-        complain(EXIT_DONE,
-                 "warning: without 'overdraft unlimited' on %s, a returned debit or an unordered "
-                 "payment can be rejected although the bank has booked it",
-                 add->account);
+        report_warning("without 'overdraft unlimited' on %s, a returned debit or an unordered "
+                       "payment can be rejected although the bank has booked it",
+                       add->account);
     }
 }
 

@@ -42,7 +42,7 @@ void bank_retention_put(const struct bank_choice *bank, struct buf *out)
 
 void bank_retention_advise(void)
 {
-    complain(EXIT_DONE, "note: bank orders and entries will go after the retention period. `bank "
-                        "import` then needs their sum, so add to the read policy: allow \"The sum "
-                        "of forgotten bank entries is public\" on table forgotten to everybody");
+    report_note("bank orders and entries will go after the retention period. `bank "
+                "import` then needs their sum, so add to the read policy: allow \"The sum "
+                "of forgotten bank entries is public\" on table forgotten to everybody");
 }

@@ -164,13 +164,11 @@ static size_t place_of_module(const struct addition *add)
 
 static void advise(const struct addition *add)
 {
-    complain(EXIT_DONE, "note: your own tables lose no row yet. Give each its period or its "
-                        "reason, as docs/reference/contracts/retention.md describes");
-    complain(EXIT_DONE, "note: add to its read policy: " RULES_RETENTION_ALLOW,
-             RULES_RETENTION_PUBLIC);
-    complain(
-        EXIT_DONE,
-        "note: to test it, put this line into a file of the contract's test folder: include "
+    report_note("your own tables lose no row yet. Give each its period or its "
+                "reason, as docs/reference/contracts/retention.md describes");
+    report_note("add to its read policy: " RULES_RETENTION_ALLOW, RULES_RETENTION_PUBLIC);
+    report_note(
+        "to test it, put this line into a file of the contract's test folder: include "
         "retention_tests(one: \"%.*s\", two: false, years: keep_years[effective]) from clause %u",
         BYTES_ARG(add->party), add->first_clause);
 }

@@ -24,15 +24,54 @@ const struct option COMMON_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-int complain(int code, const char *fmt, ...)
+__attribute__((format(printf, 2, 0))) static void report(enum severity severity, const char *fmt,
+                                                         va_list ap)
 {
     struct message message;
-    va_list ap;
-    va_start(ap, fmt);
-    message_init(&message, SIZE_MAX, fmt, ap);
-    va_end(ap);
+    message_init(&message, severity, SIZE_MAX, fmt, ap);
     findings_write_message(&message);
     message_done(&message);
+}
+
+void report_error(const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    report(SEVERITY_ERROR, fmt, ap);
+    va_end(ap);
+    findings_mark_incomplete();
+}
+
+void report_warning(const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    report(SEVERITY_WARNING, fmt, ap);
+    va_end(ap);
+}
+
+void report_note(const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    report(SEVERITY_NOTE, fmt, ap);
+    va_end(ap);
+}
+
+void report_progress(const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    report(SEVERITY_PROGRESS, fmt, ap);
+    va_end(ap);
+}
+
+int complain(int code, const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    report(SEVERITY_ERROR, fmt, ap);
+    va_end(ap);
     return code;
 }
 

@@ -63,8 +63,8 @@ struct noun {
 };
 
 struct command_table {
-    const struct command *const *commands; /* ended by NULL */
-    const struct noun *nouns;              /* ended by a NULL name */
+    const struct command *const *commands;   /* ended by NULL */
+    const struct noun *nouns;                /* ended by a NULL name */
     const struct applications *applications; /* NULL in a build of the ledger alone */
 };
 
@@ -88,11 +88,26 @@ const char *given_each(const struct given *g, const char *name, size_t i);
 bool given_number(const struct given *g, const char *name, uint64_t least, uint64_t most,
                   uint64_t *number);
 
-/* "concordat: ..." on standard error; returns the code. */
+/* Messages go to standard error, each with its severity (input/message.h). */
+
+/* Reports the error that ends the command; returns the code. */
 int complain(int code, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* The same for a failure: usage or bad input 2, no answer 3, everything else 1. */
 int complain_err(err e, const struct errtext *why);
+
+/* Reports a person or item that is left out, while the command finishes for the others. The command
+ * then exits with EXIT_REFUSED in place of EXIT_DONE. */
+void report_error(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+/* Reports something on which the user should act. The result must be right even if nobody reads it:
+ * otherwise do the right thing, or refuse. */
+void report_warning(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+/* Explains a result, or names the usual next step. */
+void report_note(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
+
+void report_progress(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
 /* The arguments CONTRACT/NAME, or CONTRACT NAME. False: it was said why. */
 bool given_place(const struct given *g, struct bytes *ret_contract, struct bytes *ret_name);

@@ -359,10 +359,15 @@ static int run(const struct command_table *table, const char *const *line, size_
  * enough (| head) is no failure. */
 int command_main(const struct command_table *table, int argc, char **argv)
 {
-    const int code = run(table, (const char *const *)argv + 1, (size_t)argc - 1);
+    int code = run(table, (const char *const *)argv + 1, (size_t)argc - 1);
+    if (code == EXIT_DONE && findings_is_incomplete()) {
+        code = EXIT_REFUSED;
+    }
     const bool has_printed = __fbufsize(stdout) > 0;
     if (code != EXIT_DONE && !has_printed) {
         findings_print_error(code);
+    } else {
+        findings_print_kept();
     }
     struct pollfd out = {.fd = STDOUT_FILENO, .events = POLLOUT};
     bool lost = fflush(stdout) != 0 || ferror(stdout) != 0;

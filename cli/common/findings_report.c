@@ -16,6 +16,7 @@ enum { LINE_BYTES_MAX = 1 << 20, CHARACTER_BYTES_MAX = 4, RECORD_SEPARATOR = 0x1
 /* The messages so far, while a failure is to be printed as JSON. */
 static json_t *kept;
 static const char *kept_reason;
+static bool is_incomplete;
 
 static bool wants_records(void)
 {
@@ -89,8 +90,9 @@ static json_t *message_record(const struct message *m, struct bytes line)
         set_text(option, "value", m->options[i].value);
         json_array_append_new(options, option);
     }
-    return json_pack("{so ss so so}", "text", lossy_string(line), "format", m->format, "arguments",
-                     arguments, "options", options);
+    return json_pack("{so ss ss so so}", "text", lossy_string(line), "severity",
+                     severity_name(m->severity), "format", m->format, "arguments", arguments,
+                     "options", options);
 }
 
 static json_t *finding_record(const struct finding *f, struct bytes line)
@@ -137,6 +139,7 @@ void findings_keep_diagnostic(const char *file, uint32_t line, uint32_t column, 
     if (kept != NULL) {
         json_t *record = json_object();
         set_text(record, "text", text);
+        set_text(record, "severity", severity_name(SEVERITY_ERROR));
         set_text(record, "file", file);
         set_number(record, "line", line);
         set_number(record, "column", column);
@@ -157,6 +160,33 @@ void findings_print_error(int exit_code)
     (void)fputc('\n', stderr);
 }
 
+void findings_print_kept(void)
+{
+    if (json_array_size(kept) == 0) {
+        return;
+    }
+    json_auto_t *all = json_pack("{sO}", "findings", kept);
+    (void)json_dumpf(all, stderr, JSON_COMPACT);
+    (void)fputc('\n', stderr);
+}
+
+void findings_mark_incomplete(void)
+{
+    is_incomplete = true;
+}
+
+bool findings_is_incomplete(void)
+{
+    return is_incomplete;
+}
+
+static void write_line(enum severity severity, const char *line)
+{
+    const bool is_labelled = severity == SEVERITY_WARNING || severity == SEVERITY_NOTE;
+    fprintf(stderr, "concordat: %s%s%s\n", is_labelled ? severity_name(severity) : "",
+            is_labelled ? ": " : "", line);
+}
+
 void findings_write_message(const struct message *m)
 {
     SCOPED_FREE char *line = plain_copy(m->text); /* it may quote nodes and files */
@@ -164,32 +194,16 @@ void findings_write_message(const struct message *m)
     if (wants_records()) {
         write_record(message_record(m, bytes_text(line)));
     } else {
-        fprintf(stderr, "concordat: %s\n", line);
+        write_line(m->severity, line);
     }
-    if (kept != NULL) {
+    if (kept != NULL && m->severity != SEVERITY_PROGRESS) {
         json_array_append_new(kept, message_record(m, bytes_text(line)));
     }
 }
 
-struct writer {
-    struct buf line;
-    const struct findings *marked; /* whose faults are marked as errors, or NULL */
-};
-
-static bool is_marked(const struct writer *w, const struct finding *f)
-{
-    for (size_t i = 0; w->marked != NULL && i < w->marked->fault_count; i++) {
-        if (f == &w->marked->faults[i]) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void write_finding(void *context, const struct finding *f)
 {
-    struct writer *w = context;
-    struct buf *line = &w->line;
+    struct buf *line = context;
     buf_clear(line);
     finding_print(f, line);
     if (kept != NULL) {
@@ -199,28 +213,27 @@ static void write_finding(void *context, const struct finding *f)
         write_record(finding_record(f, buf_bytes(line)));
     } else {
         const size_t size = utf8_make_plain((char *)line->data, line->size); /* it quotes a file */
-        fprintf(stderr, "concordat: %s%.*s\n", is_marked(w, f) ? "error: " : "", (int)size,
-                (const char *)line->data);
+        SCOPED_FREE char *text = mem_new(size + 1, 1);
+        memcpy(text, line->data, size);
+        write_line(f->message.severity, text);
     }
 }
 
-static void write_findings(const struct findings *f, bool marks_faults)
+static bool leaves_out(const struct findings *f)
 {
-    struct writer w = {.marked = marks_faults ? f : NULL};
-    buf_init(&w.line, LINE_BYTES_MAX);
-    findings_each(f, &w, write_finding);
-    buf_done(&w.line);
+    for (size_t i = 0; i < f->notice_count; i++) {
+        if (f->notices[i].message.severity == SEVERITY_ERROR) {
+            return true;
+        }
+    }
+    return f->omitted_notices > 0 && f->omitted_severity == SEVERITY_ERROR;
 }
 
 void findings_write(const struct findings *f)
 {
-    write_findings(f, false);
-}
-
-void findings_report_marked(struct findings *f)
-{
-    write_findings(f, true);
-    findings_done(f);
+    SCOPED(buf) line = buf_empty(LINE_BYTES_MAX);
+    findings_each(f, &line, write_finding);
+    is_incomplete |= leaves_out(f);
 }
 
 bool findings_report(struct findings *f)

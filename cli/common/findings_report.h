@@ -19,6 +19,13 @@ void findings_keep_diagnostic(const char *file, uint32_t line, uint32_t column, 
  * since scripts take any standard output for a result. */
 void findings_print_error(int exit_code);
 
+/* The same as {"findings": [...]}, for a command that has a result; nothing if none was kept. */
+void findings_print_kept(void);
+
+/* Whether the command has left something out. Writing a finding of find_left_out marks that too. */
+void findings_mark_incomplete(void);
+bool findings_is_incomplete(void);
+
 /* Writes one message, with control characters replaced. */
 void findings_write_message(const struct message *m);
 
@@ -27,8 +34,5 @@ void findings_write(const struct findings *f);
 
 /* Writes and frees all findings. Returns true if there was no fault. */
 bool findings_report(struct findings *f);
-
-/* The same with "error: " before each fault, for files that usually get notices too. */
-void findings_report_marked(struct findings *f);
 
 #endif

@@ -29,7 +29,7 @@ static void check_source(const struct generated *g)
     if (g->source_path != NULL &&
         !failed(source_file_read(g->source_path, g->kind, g->arena, &source, &why)) &&
         has_changed(&g->notice.source, source.text)) {
-        complain(EXIT_DONE, "warning: %s is older than its source; %s", g->file.path, g->remedy);
+        report_warning("%s is older than its source; %s", g->file.path, g->remedy);
     }
 }
 
@@ -43,8 +43,8 @@ static void check_module(const struct generated *g, const struct notice_entry *r
     if (strchr(name, '/') == NULL &&
         !failed(source_find_module(from, name, g->arena, &module, &why)) &&
         has_changed(recorded, module.text)) {
-        complain(EXIT_DONE, "warning: %s has another version of the module '%s' than %s; %s",
-                 g->file.path, name, module.path, g->remedy);
+        report_warning("%s has another version of the module '%s' than %s; %s", g->file.path, name,
+                       module.path, g->remedy);
     }
 }
 
@@ -82,10 +82,9 @@ static void check_all(const struct generated *g)
         check_module(g, &g->notice.modules[i]);
     }
     if (g->notice.is_edited) {
-        complain(EXIT_DONE,
-                 "warning: %s was generated and then edited; make the change in its source %s, "
-                 "or the next expansion loses it",
-                 g->file.path, generated_source_name(g->file.path, &g->notice, g->arena));
+        report_warning("%s was generated and then edited; make the change in its source %s, "
+                       "or the next expansion loses it",
+                       g->file.path, generated_source_name(g->file.path, &g->notice, g->arena));
     }
 }
 

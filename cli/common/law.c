@@ -245,8 +245,7 @@ void law_warn_thousands(const struct law_event *e, const char *file, uint64_t li
     rules_args_thousands(e->program, e->action, e->json, &lines);
     for (size_t from = 0, i = 0; i < lines.size; i++) {
         if (lines.data[i] == '\n') {
-            complain(EXIT_DONE, "%swarning: %.*s", where, (int)(i - from),
-                     (const char *)lines.data + from);
+            report_warning("%s%.*s", where, (int)(i - from), (const char *)lines.data + from);
             from = i + 1;
         }
     }

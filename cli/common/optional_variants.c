@@ -105,7 +105,7 @@ static int visit_one(const struct law_file *plain, struct variant *v, void *ctx,
         code = visit(ctx, v);
     }
     if (code != EXIT_DONE) {
-        complain(code, "note: this happens with the optional lines that read %s", v->contracts);
+        report_note("this happens with the optional lines that read %s", v->contracts);
     }
     return law_file_close(&v->file, code);
 }
@@ -168,11 +168,11 @@ static void warn_of_label(struct source_file loaded, enum source_kind kind,
     }
     source_map_open(&map, loaded, kind);
     const struct source_place place = source_map_locate(&map, line, 0);
-    complain(EXIT_DONE,
-             "%s:%u: warning: the lines marked %.*snever become code, since the contract has none "
-             "that `uses` a new contract; correct the label, remove the mark, or end a module's "
-             "`include` with `with LABEL`",
-             place.file->path, place.line, BYTES_ARG(unused.mark));
+    report_warning(
+        "%s:%u: the lines marked %.*snever become code, since the contract has none "
+        "that `uses` a new contract; correct the label, remove the mark, or end a module's "
+        "`include` with `with LABEL`",
+        place.file->path, place.line, BYTES_ARG(unused.mark));
     source_map_close(&map);
 }
 

@@ -82,12 +82,11 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
     for (size_t i = 0; i < policy->statement_count; i++) {
         if (policy->statements[i]->kind == POLICY_SENSITIVE ||
             policy->statements[i]->kind == POLICY_SECRET) {
-            complain(EXIT_DONE,
-                     "warning: %.*s holds sensitive data (%.*s), and strict reads are off: %s can "
-                     "read it. To turn them on, run `concordat proposal new action "
-                     "setting_change --arg name=strict_reads --arg value=true`",
-                     BYTES_ARG(policy->program->facts.contract),
-                     BYTES_ARG(policy->statements[i]->title), readers);
+            report_warning("%.*s holds sensitive data (%.*s), and strict reads are off: %s can "
+                           "read it. To turn them on, run `concordat proposal new action "
+                           "setting_change --arg name=strict_reads --arg value=true`",
+                           BYTES_ARG(policy->program->facts.contract),
+                           BYTES_ARG(policy->statements[i]->title), readers);
         }
     }
 }
@@ -121,11 +120,11 @@ void policy_file_warn_retention(const struct rules_program *program,
         rest += table.size;
     }
     if (lacking[0] != '\0') {
-        complain(EXIT_DONE,
-                 "warning: %.*s has retention, but no read policy publishes all that `concordat "
-                 "retention run` reads, so that may wait, also in other contracts. Add to its "
-                 "policy: " RULES_RETENTION_ALLOW,
-                 BYTES_ARG(program->facts.contract), lacking);
+        report_warning(
+            "%.*s has retention, but no read policy publishes all that `concordat "
+            "retention run` reads, so that may wait, also in other contracts. Add to its "
+            "policy: " RULES_RETENTION_ALLOW,
+            BYTES_ARG(program->facts.contract), lacking);
     }
 }
 

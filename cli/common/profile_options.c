@@ -15,7 +15,7 @@ static err read_key(const struct profile *p, struct sign_key **ret, struct errte
 
 static void warn(const char *text)
 {
-    complain(EXIT_DONE, "%s", text);
+    report_warning("%s", text);
 }
 
 const char *profile_choose_path(const struct given *g, char at_home[PATH_MAX])

@@ -50,10 +50,9 @@ json_t *recent_recovery_warn(struct session *s, const char *advice)
         return NULL;
     }
     civil_day_print(day, text);
-    complain(EXIT_DONE,
-             "warning: a disaster recovery restored the ledger as of %s, and later records may be "
-             "lost: %s",
-             is_dated ? text : "an earlier time", advice);
+    report_warning("a disaster recovery restored the ledger as of %s, and later records may be "
+                   "lost: %s",
+                   is_dated ? text : "an earlier time", advice);
     return json_pack("{s:I,s:s*}", "epoch", (json_int_t)status->epoch, "resumed_from",
                      is_dated ? text : NULL);
 }

@@ -104,8 +104,8 @@ void rejected_item_print(struct session *session, const struct rules_program *pr
     if (index != SIZE_MAX) {
         SCOPED_FREE char *item = json_dumps(json_array_get(s.items, index), JSON_ENCODE_ANY);
         (void)fflush(stdout);
-        complain(EXIT_DONE, "%sthe first rejected item is args.%s[%zu]: %.*s", prefix, s.name,
-                 index, SHOWN_BYTES_MAX, item);
+        report_note("%sthe first rejected item is args.%s[%zu]: %.*s", prefix, s.name, index,
+                    SHOWN_BYTES_MAX, item);
     }
     session->refusal = before;
     json_decref(s.items);

@@ -129,8 +129,8 @@ static void print_change(const struct write *w, const char *field, const json_t 
     for (size_t i = 0; i < json_array_size(w->keys); i++) {
         place = arena_printf(w->arena, "%s/%s", place, shown(json_array_get(w->keys, i), w->arena));
     }
-    complain(EXIT_DONE, "%s: %s changes from %s to %s", place, field, shown(before, w->arena),
-             shown(json_object_get(w->fields, field), w->arena));
+    report_note("%s: %s changes from %s to %s", place, field, shown(before, w->arena),
+                shown(json_object_get(w->fields, field), w->arena));
 }
 
 static err show_write(struct session *s, const struct write *w)
@@ -214,6 +214,6 @@ void replaced_values_show(struct session *s, struct bytes body, const struct byt
     const struct simulate_request q = {
         .body = body, .signers = assumed, .signer_count = signer_count};
     if (failed(show_request(s, &q, &a))) {
-        complain(EXIT_DONE, "cannot tell which values it replaces: %s", s->why.text);
+        report_warning("cannot tell which values it replaces: %s", s->why.text);
     }
 }

@@ -72,13 +72,12 @@ int request_code(const struct submit_reply *r)
 
 void session_note_filtered(const char *missing)
 {
-    (void)complain(EXIT_DONE, "partial view (limited to what this profile may read): %s", missing);
+    report_note("partial view (limited to what this profile may read): %s", missing);
 }
 
 void session_warn_filtered(struct bytes place)
 {
-    (void)complain(0,
-                   "this profile sees only some rows of '%.*s', so what is said of the ledger may "
+    report_warning("this profile sees only some rows of '%.*s', so what is said of the ledger may "
                    "be wrong; use one of the party that signs readings, or of its institution. "
                    "If the table comes from another contract, that party needs a grant on the "
                    "contract it imports into (under strict reads, on the other one): "

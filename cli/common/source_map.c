@@ -85,9 +85,8 @@ void source_report_test(struct source_file loaded, enum source_kind kind,
 void source_report_expansion(struct source_file loaded, enum source_kind kind)
 {
     if (source_is_expanded(loaded, kind)) {
-        complain(EXIT_DONE,
-                 "note: the ledger gets the expansion of %s, as `concordat contract expand` "
-                 "prints it; its SHA-256 is %s",
-                 loaded.path, notice_entry_of(bytes_text(""), loaded.text, sha256).hash);
+        report_note("the ledger gets the expansion of %s, as `concordat contract expand` "
+                    "prints it; its SHA-256 is %s",
+                    loaded.path, notice_entry_of(bytes_text(""), loaded.text, sha256).hash);
     }
 }

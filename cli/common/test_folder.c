@@ -74,8 +74,7 @@ static void warn_if_hiding(const char *contract_path, const char *folder, struct
     const char *above = contract_expansion_path(contract_path, a);
     const char *other = above == NULL ? NULL : test_folder_find(above, a);
     if (other != NULL && strcmp(other, folder) != 0) {
-        complain(EXIT_DONE, "warning: %s is not run, because %s exists; keep one of them", other,
-                 folder);
+        report_warning("%s is not run, because %s exists; keep one of them", other, folder);
     }
 }
 
@@ -98,7 +97,7 @@ err test_folder_read(const char *contract_path, struct arena *a, struct test_fil
         if (path_has_extension(path, ".test")) {
             e = failed(e) ? e : read_file(path, a, ret, reterr);
         } else if (path_has_extension(path, ".rules") || path_has_extension(path, ".tests")) {
-            complain(EXIT_DONE, "warning: %s is not run; a test file's name ends in .test", path);
+            report_warning("%s is not run; a test file's name ends in .test", path);
         }
         free(entries[i]);
     }
@@ -163,10 +162,9 @@ void test_files_note_if_none(const struct test_files *files, const struct rules_
                              const char *path)
 {
     if (files->count == 0 && rules_program_facts(contract)->test_count == 0) {
-        complain(EXIT_DONE,
-                 "note: %s has no tests; those of NAME.rules are in it or in NAME.tests/*.test. "
-                 "If it is a copy of a delivered contract, copy that folder too",
-                 path);
+        report_note("%s has no tests; those of NAME.rules are in it or in NAME.tests/*.test. "
+                    "If it is a copy of a delivered contract, copy that folder too",
+                    path);
     }
 }
 

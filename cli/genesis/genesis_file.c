@@ -131,14 +131,12 @@ err genesis_file_try(const struct genesis_file *f, struct errtext *reterr)
     snprintf(folder, sizeof folder, "%s/concordat-genesis-XXXXXX",
              tmp == NULL || *tmp == '\0' ? "/tmp" : tmp);
     if (mkdtemp(folder) == NULL) {
-        (void)complain(EXIT_DONE,
-                       "warning: %s cannot be made (set TMPDIR), so the document was not tried out",
-                       folder);
+        report_warning("%s cannot be made (set TMPDIR), so the document was not tried out", folder);
         return err_ok();
     }
     err e = open_ledger(buf_bytes(&f->wire), folder, reterr);
     if (failed(dir_remove(folder, &why))) {
-        (void)complain(EXIT_DONE, "warning: %s stays: %s", folder, why.text);
+        report_warning("%s stays: %s", folder, why.text);
     }
     return e;
 }
@@ -167,8 +165,7 @@ err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct err
     TRY(genesis_level_check(from, reterr));
     TRY(genesis_layout_check(from, reterr));
     if (failed(genesis_addresses_check(from->nodes, from->node_count, reterr))) {
-        (void)complain(EXIT_DONE, "warning: %s",
-                       reterr->text); /* `genesis new` has always taken it */
+        report_warning("%s", reterr->text); /* `genesis new` has always taken it */
     }
     begin(ret);
     genesis_sort(from);

@@ -234,7 +234,7 @@ void brake_review_warn(struct session *s, struct bytes action, struct bytes args
     json_auto_t *review = brake_review_json(s, action, args);
     const size_t count = make_lines(review, &(struct reader){RULES_ENGLISH, &s->arena}, lines);
     for (size_t i = 0; i < count; i++) {
-        complain(EXIT_DONE, "%s", lines[i]);
+        report_warning("%s", lines[i]);
     }
 }
 

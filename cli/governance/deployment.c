@@ -88,20 +88,18 @@ static err check_imports(struct session *s, const struct rules_policy *policy,
         struct law owner;
         err e = load_owner(s, name, source->before, &owner);
         if (err_is(e, ERR_DENIED)) {
-            complain(EXIT_DONE,
-                     "warning: %s uses %s, which is not deployed; until it is, the rules that "
-                     "depend on it add no readers",
-                     path, name);
+            report_warning("%s uses %s, which is not deployed; until it is, the rules that "
+                           "depend on it add no readers",
+                           path, name);
             continue;
         }
         TRY(e);
         e = rules_policy_uses_check(policy, owner.programs[0], &s->why);
         law_done(&owner);
         if (failed(e) && !source->named) {
-            complain(EXIT_DONE,
-                     "warning: %s does not match the deployed %s (%s); until it does, the rules "
-                     "that depend on it add no readers",
-                     path, name, s->why.text);
+            report_warning("%s does not match the deployed %s (%s); until it does, the rules "
+                           "that depend on it add no readers",
+                           path, name, s->why.text);
         } else if (failed(e)) {
             complain(EXIT_REFUSED, "%s does not match the deployed %s: %s", path, name,
                      s->why.text);
@@ -155,11 +153,11 @@ static void warn_dropped_policy(struct session *s, const struct rules_facts *nex
         (proposed != NULL || !failed(deployment_fetch_policy(
                                  s, next->contract, (uint64_t)next->replaces, &previous))) &&
         previous.size > 0) {
-        complain(EXIT_DONE,
-                 "warning: version %lld has a read policy and this version has none, so its "
-                 "readers lose access; `concordat contract get %.*s --version %lld --policy` "
-                 "prints it",
-                 (long long)next->replaces, BYTES_ARG(next->contract), (long long)next->replaces);
+        report_warning("version %lld has a read policy and this version has none, so its "
+                       "readers lose access; `concordat contract get %.*s --version %lld --policy` "
+                       "prints it",
+                       (long long)next->replaces, BYTES_ARG(next->contract),
+                       (long long)next->replaces);
     }
 }
 
@@ -341,10 +339,9 @@ static void warn_policy_period(const struct law *law, const struct rules_facts *
     char day[11];
     if (target != today) {
         rules_day_print(target->effective, day);
-        complain(
-            EXIT_DONE,
-            "warning: this policy applies from %s; for today's readers, set one `for version %lld`",
-            day, (long long)today->version);
+        report_warning(
+            "this policy applies from %s; for today's readers, set one `for version %lld`", day,
+            (long long)today->version);
     }
     for (const struct law_date *d = law->dates; d < law->dates + law->date_count; d++) {
         if (d->effective > target->effective && d->effective < until) {
@@ -353,10 +350,9 @@ static void warn_policy_period(const struct law *law, const struct rules_facts *
     }
     if (until != INT32_MAX) {
         rules_day_print(until, day);
-        complain(EXIT_DONE,
-                 "warning: this policy ends when the version of %s begins; set that version's "
-                 "policy too",
-                 day);
+        report_warning("this policy ends when the version of %s begins; set that version's "
+                       "policy too",
+                       day);
     }
 }
 

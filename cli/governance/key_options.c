@@ -61,10 +61,10 @@ void key_options_warn_of_long_invitation(const struct session *s, const struct k
     const struct clock clock = clock_system();
     const int64_t days = (expiry->seconds - (int64_t)(clock_wall_ns(&clock) / NS_PER_S)) / 86400;
     if (given_has(s->given, "expires") && days > INVITATION_DAYS_USUAL) {
-        complain(EXIT_DONE,
-                 "warning: --expires: whoever finds an unused code can sign up until %s, which is "
-                 "%lld days from now; if that is a mistake, end it with `concordat key revoke`",
-                 expiry->last_day, (long long)days);
+        report_warning(
+            "--expires: whoever finds an unused code can sign up until %s, which is "
+            "%lld days from now; if that is a mistake, end it with `concordat key revoke`",
+            expiry->last_day, (long long)days);
     }
 }
 

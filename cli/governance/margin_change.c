@@ -149,19 +149,17 @@ static void warn(const struct margin_change *c)
 {
     const struct receipt_margin *after = &c->after.receipts;
     if (c->after.commits < c->before.commits) {
-        complain(EXIT_DONE,
-                 "warning: with %u voters, the node failures that commits survive fall from %u to "
-                 "%u",
-                 c->after.voters, c->before.commits, c->after.commits);
+        report_warning("with %u voters, the node failures that commits survive fall from %u to "
+                       "%u",
+                       c->after.voters, c->before.commits, c->after.commits);
     }
     if (c->receipts_stop != NULL) {
-        complain(EXIT_DONE, "warning: %s", c->receipts_stop);
+        report_warning("%s", c->receipts_stop);
     } else if (after->failures < c->before.receipts.failures) {
-        complain(EXIT_DONE,
-                 "warning: the node failures that receipts survive fall from %u to %u: %u of %u "
-                 "institutions must sign, and %u would have a node",
-                 c->before.receipts.failures, after->failures, after->needed, c->after.institutions,
-                 after->cosigners);
+        report_warning("the node failures that receipts survive fall from %u to %u: %u of %u "
+                       "institutions must sign, and %u would have a node",
+                       c->before.receipts.failures, after->failures, after->needed,
+                       c->after.institutions, after->cosigners);
     }
     if (c->new_host.size > 0 && name_institution_valid(c->new_host)) {
         sentences_warn(HOST_WARNING_NEW, c->new_host);

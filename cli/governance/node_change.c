@@ -52,10 +52,9 @@ static void warn_if_unreachable(const char *option, const char *address)
 {
     struct errtext why;
     if (err_is(address_check(address, &why), ERR_IO)) {
-        complain(EXIT_DONE,
-                 "warning: --%s %s is unreachable from this machine (%s). Check the address, "
-                 "unless the node has yet to move there",
-                 option, address, why.text);
+        report_warning("--%s %s is unreachable from this machine (%s). Check the address, "
+                       "unless the node has yet to move there",
+                       option, address, why.text);
     }
 }
 

@@ -46,8 +46,8 @@ uint32_t optional_contracts_available(const struct given *g, struct template_inp
         code = session_close(&s, failed(ask(&s, in, &available)) ? EXIT_REFUSED : EXIT_DONE);
     }
     if (code != EXIT_DONE) {
-        complain(EXIT_DONE, "note: the profile's ledger could not be asked for its contracts, so "
-                            "the settings name no optional one");
+        report_note("the profile's ledger could not be asked for its contracts, so "
+                    "the settings name no optional one");
     }
     return available & labelled;
 }

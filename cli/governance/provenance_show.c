@@ -143,21 +143,20 @@ static void complain_of_verified(const json_t *p)
 {
     const json_t *settings = json_object_get(p, "settings");
     const json_t *violations = json_object_get(p, "violations");
-    complain(EXIT_DONE, "  verified: template %s version %lld, %s; settings:",
-             json_get_text_or_null(p, "template"), (long long)json_get_int(p, "template_version"),
-             policy_words(p));
+    report_progress(
+        "  verified: template %s version %lld, %s; settings:", json_get_text_or_null(p, "template"),
+        (long long)json_get_int(p, "template_version"), policy_words(p));
     JSON_EACH (s, settings) {
-        complain(EXIT_DONE, "    %s: %s", json_get_text_or_null(s, "key"),
-                 json_get_text_or_null(s, "value"));
+        report_progress("    %s: %s", json_get_text_or_null(s, "key"),
+                        json_get_text_or_null(s, "value"));
     }
     JSON_EACH (v, violations) {
-        complain(EXIT_DONE, "  warning: %s is %s, which violates %s",
-                 json_get_text_or_null(v, "key"), json_get_text_or_null(v, "value"),
-                 json_get_text_or_null(v, "condition"));
+        report_warning("  %s is %s, which violates %s", json_get_text_or_null(v, "key"),
+                       json_get_text_or_null(v, "value"), json_get_text_or_null(v, "condition"));
     }
     if (json_get_text_or_null(p, "merged_signers")[0] != '\0') {
-        complain(EXIT_DONE, "  one party signs in two roles for: %s",
-                 json_get_text_or_null(p, "merged_signers"));
+        report_progress("  one party signs in two roles for: %s",
+                        json_get_text_or_null(p, "merged_signers"));
     }
 }
 
@@ -168,11 +167,11 @@ void provenance_complain(const json_t *provenance)
     if (strcmp(status, STATUS[PROVENANCE_VERIFIED]) == 0) {
         complain_of_verified(provenance);
     } else if (file != NULL) {
-        complain(EXIT_DONE, "  verified: the delivered contract %s, %s",
-                 json_get_text_or_null(file, "name"), policy_words(file));
+        report_progress("  verified: the delivered contract %s, %s",
+                        json_get_text_or_null(file, "name"), policy_words(file));
     } else if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
-        complain(EXIT_DONE, "  warning: it differs from the template that it names");
+        report_warning("  it differs from the template that it names");
     } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {
-        complain(EXIT_DONE, "  not verified: this release lacks the template that it names");
+        report_progress("  not verified: this release lacks the template that it names");
     }
 }

@@ -154,7 +154,7 @@ void sentences_warn(enum host_warning warning, struct bytes institution)
     SCOPED(arena) a = arena_empty(SENTENCE_BYTES_MAX);
     const char *text =
         sentences_host_warning(warning, institution, &(struct reader){RULES_ENGLISH, &a});
-    (void)complain(EXIT_DONE, "warning: %s", text + strlen("Warning: "));
+    report_warning("%s", text + strlen("Warning: "));
 }
 
 /* ---- settings ---- */

@@ -125,10 +125,10 @@ static void warn_of_values(const struct planner *p, const struct template_build 
     const char *contract = built->output.source.name;
     const char *fault = template_example_fault(&p->from, built);
     for (const struct violation *v = built->violations; v != NULL; v = v->next) {
-        complain(EXIT_DONE, "warning: %s: %s", contract, violation_text(v, p->from.arena));
+        report_warning("%s: %s", contract, violation_text(v, p->from.arena));
     }
     if (fault != NULL) {
-        complain(EXIT_DONE, "warning: %s: %s", contract, fault);
+        report_warning("%s: %s", contract, fault);
     }
 }
 
@@ -319,9 +319,8 @@ static void warn_if_outdated_file(const struct planner *p, const struct template
         wanted->release == NULL
             ? CONCORDAT_CONTRACTS
             : arena_printf(a, "%s/released/%s", CONCORDAT_CONTRACTS, wanted->release);
-    complain(
-        EXIT_DONE,
-        "warning: %s is not upgraded, because it was deployed as the delivered file, without "
+    report_warning(
+        "%s is not upgraded, because it was deployed as the delivered file, without "
         "settings; it lacks the corrections of version %lld until you run `%s`",
         u->contract, version,
         fit_deploy_command(&p->target, arena_printf(a, "%s/%s.rules", folder, wanted->name), a));

@@ -235,9 +235,10 @@ err template_render_upgrade(const struct upgrade_base *base,
 void template_warn_overridden(const struct upgrade_step *step)
 {
     if (step->overridden[0] != '\0') {
-        complain(EXIT_DONE, "warning: %s: this replaces what was voted for %s: %s",
-                 template_settings_text(&step->settings, SETTING_NAME, ""),
-                 template_settings_text(&step->settings, SETTING_EFFECTIVE, ""), step->overridden);
+        report_warning("%s: this replaces what was voted for %s: %s",
+                       template_settings_text(&step->settings, SETTING_NAME, ""),
+                       template_settings_text(&step->settings, SETTING_EFFECTIVE, ""),
+                       step->overridden);
     }
 }
 
@@ -245,12 +246,12 @@ void template_note_withheld(const struct upgrade_step *step, struct arena *a)
 {
     for (const struct withheld_default *w = step->withheld; w != NULL; w = w->next) {
         const char *usual = setting_display(w->term, a);
-        complain(EXIT_DONE,
-                 "note: %s: the new term %s is %s, which keeps the earlier behaviour; new "
-                 "contracts have %s. To opt in, now or in a later upgrade, give --settings a file "
-                 "with `terms: {%s: %s}`",
-                 template_settings_text(&step->settings, SETTING_NAME, ""), w->term->name,
-                 w->term->upgraded, usual, w->term->name, usual);
+        report_note(
+            "%s: the new term %s is %s, which keeps the earlier behaviour; new "
+            "contracts have %s. To opt in, now or in a later upgrade, give --settings a file "
+            "with `terms: {%s: %s}`",
+            template_settings_text(&step->settings, SETTING_NAME, ""), w->term->name,
+            w->term->upgraded, usual, w->term->name, usual);
     }
 }
 
@@ -291,7 +292,7 @@ json_t *template_report_warnings(struct template_input *in, const struct templat
     }
     char *rest = arena_text(&in->arena, buf_bytes(&text));
     for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
-        complain(EXIT_DONE, "warning: %s", line);
+        report_warning("%s", line);
         json_array_append_new(warnings, json_string(line));
     }
     return warnings;

@@ -99,9 +99,8 @@ err version_list_warn_unfinished(const struct version_list *list)
         if (older != NULL) {
             char day[11];
             rules_day_print(older->effective, day);
-            complain(
-                EXIT_DONE,
-                "warning: %s: from %s, version %lld applies without the changes of newer "
+            report_warning(
+                "%s: from %s, version %lld applies without the changes of newer "
                 "versions; repeat `concordat proposal new upgrades`%s, or propose a version for "
                 "that day",
                 c->name, day, (long long)older->number,

@@ -272,7 +272,7 @@ static void say(struct printer *p, const char *line)
     if (p->text != NULL) {
         p->text = arena_printf(p->reader->arena, "%s%s\n", p->text, line);
     } else if (p->to_stderr) {
-        complain(EXIT_DONE, "%s", line);
+        report_warning("%s", line);
     } else {
         printf("%s%s\n", p->lines++ == 0 ? "\n" : "", line);
     }
@@ -431,7 +431,7 @@ void version_review_warn_vote(struct session *s, uint64_t number)
     const char *overtaken =
         proposal_overtaken(s, &r->proposals[0], &(struct reader){RULES_ENGLISH, &s->arena});
     if (overtaken != NULL) {
-        complain(EXIT_DONE, "warning: %s", overtaken);
+        report_warning("%s", overtaken);
     } else if (is_deployment(r->proposals[0].action)) {
         version_review_warn_after(s, proposal_awaited(&r->proposals[0]), r->proposals[0].args);
     } else {

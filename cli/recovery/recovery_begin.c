@@ -121,8 +121,7 @@ static err proposals_check(const struct begin *b, struct errtext *reterr)
             e = err_fail(reterr, ERR_DENIED, "%s leaves proposal %lld open; propose again",
                          b->document->path, number);
         } else {
-            (void)complain(EXIT_DONE,
-                           "warning: %s is of an earlier release and leaves proposal %lld (%s) "
+            report_warning("%s is of an earlier release and leaves proposal %lld (%s) "
                            "open. Objections to it may be lost, and it can take effect as soon as "
                            "the nodes start. To end it, propose again with --epoch %u",
                            b->document->path, number, json_get_text_or_null(p, "action"),
@@ -141,8 +140,7 @@ static void warn_of_running_contracts(const struct begin *b)
     }
     json_auto_t *running = recovery_annex_stopped(b->source);
     for (size_t i = 0; i < json_array_size(running); i++) {
-        (void)complain(EXIT_DONE,
-                       "warning: %s does not pause %s, which was stopped in the blocks given up. "
+        report_warning("%s does not pause %s, which was stopped in the blocks given up. "
                        "Its timers can fire as soon as the nodes start. To keep it stopped, "
                        "propose again with --epoch %u",
                        b->document->path, json_string_value(json_array_get(running, i)),

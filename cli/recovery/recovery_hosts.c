@@ -9,8 +9,7 @@ void recovery_hosts_warn_sources(const json_t *annex)
 {
     if (recovery_members_hosts(json_object_get(annex, "members")) == 2 &&
         json_get_int(annex, "logs") < 2) {
-        (void)complain(EXIT_DONE,
-                       "warning: one node can lack acknowledged requests. If a host still has the "
+        report_warning("one node can lack acknowledged requests. If a host still has the "
                        "data directories of both its nodes, pass both to `recovery propose`");
     }
 }

@@ -191,7 +191,7 @@ static err start_from_snapshot(struct replaying *r, const struct replay_options 
     TRY(is_export ? tempdir_join(exported, r->name, LAYOUT_SNAPSHOT, &r->why) : err_ok());
     const char *source = is_export ? exported : r->name;
     if ((r->kind != REPLAYING_BACKUP && !is_export) || !signed_snapshot_exists(source)) {
-        (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
+        report_progress("the source has no signed snapshot; replaying from genesis");
         return err_ok();
     }
     const struct signed_snapshot_options options = {

@@ -4,6 +4,7 @@
 
 #include "gateway/jobs/directory.h"
 #include "gateway/json/json.h"
+#include "input/json_access.h"
 
 enum { RECORD_SEPARATOR = 0x1e }; /* RFC 7464 */
 
@@ -13,6 +14,15 @@ static bool names_stored_list(struct bytes line)
 {
     static const char FOLDER[] = DIRECTORY_LINKS "/";
     return memmem(line.data, line.size, FOLDER, strlen(FOLDER)) != NULL;
+}
+
+/* As the command prints it at a terminal. */
+static const char *label_of(const json_t *record)
+{
+    const char *severity = json_get_text(record, "severity");
+    return strcmp(severity, "warning") == 0 ? "warning: "
+           : strcmp(severity, "note") == 0  ? "note: "
+                                            : "";
 }
 
 /* Returns false, and appends nothing, if the line is not a record. */
@@ -26,7 +36,7 @@ static bool put_record(struct bytes line, struct buf *text, struct buf *findings
     const char *message = json_string_value(json_object_get(record, "text"));
     const bool valid = message != NULL;
     if (valid) {
-        buf_printf(text, "concordat: %s", message);
+        buf_printf(text, "concordat: %s%s", label_of(record), message);
         buf_put_bytes(findings, json);
     }
     json_decref(record);
@@ -38,7 +48,7 @@ static void put_plain_line(struct bytes line, struct buf *text, struct buf *find
     buf_put_bytes(text, line);
     buf_put_text(findings, "{\"text\":");
     json_put_quoted(findings, line);
-    buf_put_text(findings, "}");
+    buf_put_text(findings, ",\"severity\":\"error\"}");
 }
 
 void job_messages_put(struct bytes errors, bool redact, struct buf *ret)

@@ -44,9 +44,9 @@ static void add_name(struct finding *f, struct bytes name)
 }
 
 /* Returns the message of a new finding, or NULL if the finding is only counted. */
-__attribute__((format(printf, 6, 0))) static struct message *
-add(struct finding **list, size_t *count, uint64_t *omitted_faults, const struct place *at,
-    struct bytes detail, const char *fmt, va_list args)
+__attribute__((format(printf, 7, 0))) static struct message *
+add(struct finding **list, size_t *count, uint64_t *omitted_faults, enum severity severity,
+    const struct place *at, struct bytes detail, const char *fmt, va_list args)
 {
     char text[FINDING_TEXT_MAX];
     va_list copy;
@@ -75,7 +75,7 @@ add(struct finding **list, size_t *count, uint64_t *omitted_faults, const struct
     }
     struct finding *f = &(*list)[(*count)++];
     *f = (struct finding){.first = place, .last = place, .count = 1};
-    message_init(&f->message, sizeof text - 1, fmt, args);
+    message_init(&f->message, severity, sizeof text - 1, fmt, args);
     copy_detail(f->detail, sizeof f->detail, detail);
     copy_detail(f->sheet, sizeof f->sheet, bytes_text(place.sheet == NULL ? "" : place.sheet));
     f->first.sheet = f->last.sheet = NULL;
@@ -87,16 +87,47 @@ void find_fault(struct findings *f, const struct place *at, struct bytes detail,
 {
     va_list args;
     va_start(args, fmt);
-    f->latest = add(&f->faults, &f->fault_count, &f->omitted_faults, at, detail, fmt, args);
+    f->latest =
+        add(&f->faults, &f->fault_count, &f->omitted_faults, SEVERITY_ERROR, at, detail, fmt, args);
     va_end(args);
 }
 
-void find_notice(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
-                 ...)
+__attribute__((format(printf, 5, 0))) static void
+add_notice(struct findings *f, enum severity severity, const struct place *at, struct bytes detail,
+           const char *fmt, va_list args)
+{
+    const uint64_t omitted = f->omitted_notices;
+    f->latest =
+        add(&f->notices, &f->notice_count, &f->omitted_notices, severity, at, detail, fmt, args);
+    if (f->omitted_notices > omitted && (omitted == 0 || severity < f->omitted_severity)) {
+        f->omitted_severity = severity;
+    }
+}
+
+void find_left_out(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+                   ...)
 {
     va_list args;
     va_start(args, fmt);
-    f->latest = add(&f->notices, &f->notice_count, &f->omitted_notices, at, detail, fmt, args);
+    add_notice(f, SEVERITY_ERROR, at, detail, fmt, args);
+    va_end(args);
+}
+
+void find_warning(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+                  ...)
+{
+    va_list args;
+    va_start(args, fmt);
+    add_notice(f, SEVERITY_WARNING, at, detail, fmt, args);
+    va_end(args);
+}
+
+void find_note(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+               ...)
+{
+    va_list args;
+    va_start(args, fmt);
+    add_notice(f, SEVERITY_NOTE, at, detail, fmt, args);
     va_end(args);
 }
 
@@ -148,13 +179,15 @@ void finding_print(const struct finding *f, struct buf *out)
     }
 }
 
-__attribute__((format(printf, 3, 4))) static void
-visit_summary(void *context, finding_visitor *on_finding, const char *fmt, ...)
+__attribute__((format(printf, 4, 5))) static void visit_summary(void *context,
+                                                                finding_visitor *on_finding,
+                                                                enum severity severity,
+                                                                const char *fmt, ...)
 {
     struct finding summary = {.count = 1};
     va_list args;
     va_start(args, fmt);
-    message_init(&summary.message, FINDING_TEXT_MAX - 1, fmt, args);
+    message_init(&summary.message, severity, FINDING_TEXT_MAX - 1, fmt, args);
     va_end(args);
     on_finding(context, &summary);
     message_done(&summary.message);
@@ -166,14 +199,15 @@ void findings_each(const struct findings *f, void *context, finding_visitor *on_
         on_finding(context, &f->notices[i]);
     }
     if (f->omitted_notices > 0) {
-        visit_summary(context, on_finding, "and %llu further notices of other kinds",
+        visit_summary(context, on_finding, f->omitted_severity,
+                      "and %llu further notices of other kinds",
                       (unsigned long long)f->omitted_notices);
     }
     for (size_t i = 0; i < f->fault_count; i++) {
         on_finding(context, &f->faults[i]);
     }
     if (f->omitted_faults > 0) {
-        visit_summary(context, on_finding, "and %llu further faults of other kinds",
+        visit_summary(context, on_finding, SEVERITY_ERROR, "and %llu further faults of other kinds",
                       (unsigned long long)f->omitted_faults);
     }
 }

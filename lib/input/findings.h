@@ -1,4 +1,4 @@
-/* Collects the errors (faults) and warnings (notices) about a user's files, so that all are
+/* Collects the errors (faults), warnings and notes about a user's files, so that all are
  * reported at once. Repeats of one finding become a single line with their number and their first
  * and last place, even if there are a million. */
 #ifndef INPUT_FINDINGS_H
@@ -27,11 +27,13 @@ struct finding {
 };
 
 struct findings {
-    struct finding *faults, *notices; /* owned */
+    struct finding *faults;  /* owned; they stop the command */
+    struct finding *notices; /* owned; all findings that do not */
     size_t fault_count, notice_count;
     uint64_t omitted_faults; /* faults of further kinds */
     uint64_t omitted_notices;
-    struct message *latest; /* NULL if the latest finding was only counted */
+    enum severity omitted_severity; /* the highest among the omitted notices */
+    struct message *latest;         /* NULL if the latest finding was only counted */
 };
 
 /* Adds a fault; detail is the text at that place, or empty. The message says what is wrong and what
@@ -39,9 +41,18 @@ struct findings {
 void find_fault(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                 ...) __attribute__((format(printf, 4, 5)));
 
-/* The same for a warning. */
-void find_notice(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
-                 ...) __attribute__((format(printf, 4, 5)));
+/* The same for an error that leaves out one person or row. The command finishes for the others, and
+ * then exits with 1. */
+void find_left_out(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+                   ...) __attribute__((format(printf, 4, 5)));
+
+/* The same for a warning. The result must be right even if nobody reads it. */
+void find_warning(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+                  ...) __attribute__((format(printf, 4, 5)));
+
+/* The same for a note, which needs no action. */
+void find_note(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
+               ...) __attribute__((format(printf, 4, 5)));
 
 /* Names an option that may resolve the finding just added; see message_suggest. The web UI takes
  * its questions from these, never from the text. */

@@ -31,7 +31,19 @@ static size_t printed_size(const char *fmt, const char *end, va_list args)
     return (size_t)size;
 }
 
-void message_init(struct message *m, size_t size_max, const char *fmt, va_list args)
+const char *severity_name(enum severity severity)
+{
+    static const char *const NAMES[] = {
+        [SEVERITY_ERROR] = "error",
+        [SEVERITY_WARNING] = "warning",
+        [SEVERITY_NOTE] = "note",
+        [SEVERITY_PROGRESS] = "progress",
+    };
+    return NAMES[severity];
+}
+
+void message_init(struct message *m, enum severity severity, size_t size_max, const char *fmt,
+                  va_list args)
 {
     char *text = NULL;
     va_list copy;
@@ -41,7 +53,8 @@ void message_init(struct message *m, size_t size_max, const char *fmt, va_list a
     require(size >= 0);
 
     /* No conversion is shorter than "%s", so the format cannot grow. */
-    *m = (struct message){.text = copy_text(text, (size_t)size, size_max),
+    *m = (struct message){.severity = severity,
+                          .text = copy_text(text, (size_t)size, size_max),
                           .format = mem_new(1, strlen(fmt) + 1)};
     char *to = m->format;
     for (const char *at = fmt; *at != '\0';) {

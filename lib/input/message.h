@@ -11,6 +11,17 @@ enum {
     MESSAGE_VALUE_BYTES_MAX = 4096, /* of an option; longer than any ID or real heading */
 };
 
+/* From the highest to the lowest. */
+enum severity {
+    SEVERITY_ERROR,    /* something that was asked for is not done */
+    SEVERITY_WARNING,  /* the result is right, but somebody should act */
+    SEVERITY_NOTE,     /* explains a result; nobody needs to act */
+    SEVERITY_PROGRESS, /* of long work */
+};
+
+/* "error", "warning", "note" or "progress". */
+const char *severity_name(enum severity severity);
+
 /* A command-line option that may resolve what a message reports. */
 struct message_option {
     const char *name; /* static, without dashes */
@@ -19,6 +30,7 @@ struct message_option {
 
 /* Owns its strings. */
 struct message {
+    enum severity severity;
     char *text;
     char *format;     /* with "%s" in place of each conversion */
     char **arguments; /* as they are printed */
@@ -28,8 +40,8 @@ struct message {
 };
 
 /* Formats as vsnprintf does, and cuts the text and each argument to size_max bytes. */
-void message_init(struct message *m, size_t size_max, const char *fmt, va_list args)
-    __attribute__((format(printf, 3, 0)));
+void message_init(struct message *m, enum severity severity, size_t size_max, const char *fmt,
+                  va_list args) __attribute__((format(printf, 4, 0)));
 
 /* Adds an option, unless m is NULL or the value (copied, may be NULL) is too long. */
 void message_suggest(struct message *m, const char *option, const char *value);

@@ -5,6 +5,7 @@
     ```LANGUAGE file=NAME    is written to that file
     <!-- test: COMMAND -->   is run but not shown: what the reader does by hand, or a further check
 
+A block that prints a warning fails, unless its output on the page shows one.
 A hidden command finds the last sh block in $BLOCK, and its output in the file $OUTPUT.
 """
 import contextlib
@@ -24,6 +25,9 @@ set -eo pipefail
 expect() {
     tr -s ' \n' ' ' <"$OUTPUT" | grep -cP -- "$1" >/dev/null || { echo "missing: $1"; false; }
 }
+no_warning() {
+    ! grep '^concordat: warning: ' "$OUTPUT" || { echo "the page shows no warning here"; false; }
+}
 eventually() {
     local deadline=$((SECONDS + 60))
     until "$@" >/dev/null 2>&1; do
@@ -36,7 +40,8 @@ eventually() {
 
 def script(page, text):
     """The page as lines of shell."""
-    for step in STEP.finditer(text):
+    steps = list(STEP.finditer(text))
+    for step, following in zip(steps, [*steps[1:], None]):
         info, body = step[1], textwrap.dedent(step[2] or "")
         line = text.count("\n", 0, step.start()) + 1
         yield f"echo '--- {page}:{line}'"
@@ -44,6 +49,8 @@ def script(page, text):
             yield step[3]
         elif info == "sh":
             yield f'BLOCK={shlex.quote(body)}; eval "$BLOCK" >"$OUTPUT" 2>&1; cat "$OUTPUT"'
+            if not (following and following[1] == "text output" and "warning: " in following[2]):
+                yield "no_warning"
         elif info == "text output":
             for wanted in body.splitlines():
                 parts = " ".join(wanted.split()).split("...")

@@ -104,8 +104,8 @@ err bulletin_close(struct election *e, FILE *file, const char *path)
 void bulletin_print_discarded(const json_t *discarded)
 {
     JSON_EACH (one, discarded) {
-        complain(EXIT_DONE, "discarded ballot %lld from %s: %s", (long long)row_integer(one, "no"),
-                 row_string(one, "box"), row_string(one, "reason"));
+        report_note("discarded ballot %lld from %s: %s", (long long)row_integer(one, "no"),
+                    row_string(one, "box"), row_string(one, "reason"));
     }
 }
 

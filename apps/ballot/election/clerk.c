@@ -107,8 +107,8 @@ static size_t warn_of_costs(struct election *e, const json_t *args)
     size_t warnings = 0;
     JSON_EACH (option, options) {
         if (row_integer(option, "cost") > row_integer(args, "budget")) {
-            complain(EXIT_DONE, "warning: '%s' costs more than the whole budget, so it cannot win",
-                     plain_text(&e->arena, row_string(option, "name")));
+            report_warning("'%s' costs more than the whole budget, so it cannot win",
+                           plain_text(&e->arena, row_string(option, "name")));
             warnings++;
         }
     }
@@ -134,15 +134,13 @@ static size_t warn_of_parties(struct election *e, const char *role,
         check_names_request_encode(&q, &s->request);
         if (failed(session_ask(s, METHOD_CHECK_NAMES, &answer)) ||
             failed(check_names_reply_decode(answer, &s->arena, &reply, e->why))) {
-            complain(EXIT_DONE, "warning: cannot check whether each %s is registered: %s", role,
-                     e->why->text);
+            report_warning("cannot check whether each %s is registered: %s", role, e->why->text);
             return warnings + 1;
         }
         if (reply->taken_count == 0) {
-            complain(EXIT_DONE,
-                     "warning: the %s %s is not a registered party; check the spelling, or have "
-                     "its institution register it",
-                     role, given->items[i]);
+            report_warning("the %s %s is not a registered party; check the spelling, or have "
+                           "its institution register it",
+                           role, given->items[i]);
             warnings++;
         }
     }

@@ -161,7 +161,7 @@ static err report_if_possible(struct counting *c)
         if (!err_is(result, ERR_DENIED)) {
             return failed(result) ? result : report(c, chosen, votes);
         }
-        complain(EXIT_DONE, "%s", e->why->text);
+        report_warning("%s", e->why->text);
     }
     return err_fail(e->why, ERR_DENIED,
                     "your partial decryption is recorded, but another is invalid or for a "

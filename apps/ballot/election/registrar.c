@@ -78,8 +78,8 @@ static err make_codes(struct registrar *r, const char *path)
                         (long long)voters);
     }
     if (voters * row_integer(e->row, "options") > LARGE_ELECTION) {
-        complain(EXIT_DONE, "warning: voters times options exceeds 500,000, so ballots may take "
-                            "over 300 MB on each node; consider one election per district");
+        report_warning("voters times options exceeds 500,000, so ballots may take "
+                       "over 300 MB on each node; consider one election per district");
     }
     json_t *file = json_pack("{ss sO}", "uuid", row_string(e->row, "uuid"), "codes", codes);
     return keyfile_write_secret(path, bytes_text(election_dump(e, election_own(e, file))), e->why);
@@ -223,7 +223,7 @@ static err print_letters(struct registrar *r)
         .pdf = settings->pdf, .html = settings->html, .inputs = {settings->file, settings->codes}};
     const char *url = settings->url;
     if (paths.pdf == NULL && paths.html == NULL) {
-        complain(EXIT_DONE, "no letters were written; repeat the command with --pdf and --url");
+        report_warning("no letters were written; repeat the command with --pdf and --url");
         return err_ok();
     }
     if (url == NULL || (strncmp(url, "https://", 8) != 0 && strncmp(url, "http://", 7) != 0)) {

@@ -156,7 +156,7 @@ err tool_session(struct election *e, err (*work)(struct tool *t))
         result = work(&t);
     }
     if (failed(dir_remove(t.folder, &why))) {
-        complain(EXIT_DONE, "delete %s, which holds a copy of your key: %s", t.folder, why.text);
+        report_warning("delete %s, which holds a copy of your key: %s", t.folder, why.text);
     }
     // cppcheck-suppress returnDanglingLifetime ; an err holds no pointer
     return result;

@@ -46,9 +46,9 @@ static bool find_doubles(const struct people *people, struct findings *f)
             continue;
         }
         if (p->repeated_at > 0) {
-            find_notice(f, &(struct place){.file = p->at.file, .line = p->repeated_at},
-                        bytes_text(p->cells[PEOPLE_NAME]),
-                        "this member number is listed twice, and gets one code");
+            find_warning(f, &(struct place){.file = p->at.file, .line = p->repeated_at},
+                         bytes_text(p->cells[PEOPLE_NAME]),
+                         "this member number is listed twice, and gets one code");
             found = true;
         }
         buf_clear(&key);
@@ -56,9 +56,9 @@ static bool find_doubles(const struct people *people, struct findings *f)
             put_folded(&key, p->cells[c]);
         }
         if (p->cells[PEOPLE_NAME][0] != '\0' && map_put(&seen, buf_bytes(&key), p) != NULL) {
-            find_notice(f, &p->at, bytes_text(p->cells[PEOPLE_NAME]),
-                        "an earlier voter has this name and address; if both are one person, she "
-                        "gets two codes");
+            find_warning(f, &p->at, bytes_text(p->cells[PEOPLE_NAME]),
+                         "an earlier voter has this name and address; if both are one person, she "
+                         "gets two codes");
             found = true;
         }
     }
@@ -78,8 +78,8 @@ static void find_nameless(const struct people *people, struct findings *f)
     for (size_t i = 0; has_names && i < people->count; i++) {
         const struct person *p = &people->list[i];
         if (ballot_is_voter(p) && p->cells[PEOPLE_NAME][0] == '\0') {
-            find_notice(f, &p->at, bytes_text(p->cells[PEOPLE_PARTY]),
-                        "this voter has no name, and still gets a code");
+            find_warning(f, &p->at, bytes_text(p->cells[PEOPLE_PARTY]),
+                         "this voter has no name, and still gets a code");
         }
     }
 }
@@ -140,11 +140,11 @@ static void find_former_members(const struct people *people, const struct people
         }
         const struct bytes name = bytes_text(p->cells[PEOPLE_NAME]);
         if (membership_of(&days, row) == MEMBERSHIP_ENDED) {
-            find_notice(f, LIST_AT(&t->list, row), name,
-                        "this member's last day is before the vote, and she still gets a code");
+            find_warning(f, LIST_AT(&t->list, row), name,
+                         "this member's last day is before the vote, and she still gets a code");
         } else {
-            find_notice(f, LIST_AT(&t->list, row), name,
-                        "this member's last day is not a clear date, and she gets a code");
+            find_warning(f, LIST_AT(&t->list, row), name,
+                         "this member's last day is not a clear date, and she gets a code");
         }
     }
     map_done(&staying);

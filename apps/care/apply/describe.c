@@ -52,8 +52,7 @@ static err find_recoveries(struct run *r)
             reads_from(law.programs[0], "officer", r->file->contracts[CONTRACT_REGISTERS]);
         law_done(&law);
         if (found && **ret != '\0') {
-            complain(EXIT_DONE, "warning: %s has recoveries of this scheme too; check `contracts`",
-                     c->name);
+            report_warning("%s has recoveries of this scheme too; check `contracts`", c->name);
         } else if (found) {
             *ret = c->name;
         }
@@ -324,10 +323,9 @@ static err put_all(struct writer *w, const char *name, const char *care)
     TRY(put_heading(w, name));
     TRY(put_roles(w));
     if (hides_officers) {
-        complain(EXIT_DONE,
-                 "warning: this profile may not read all officers, so the file lacks "
-                 "some; use the profile of %s",
-                 r->roles[ROLE_OFFICE]);
+        report_warning("this profile may not read all officers, so the file lacks "
+                       "some; use the profile of %s",
+                       r->roles[ROLE_OFFICE]);
         buf_put_text(w->out,
                      "\n# INCOMPLETE: the profile that wrote this could not read all officers.");
     }

@@ -48,7 +48,7 @@ static bool add_once(json_t *list, const char *text)
 void run_warn(struct run *r, const char *text)
 {
     if (add_once(r->warnings, text)) {
-        complain(EXIT_DONE, "warning: %s", text);
+        report_warning("%s", text);
     }
 }
 

@@ -293,9 +293,10 @@ static void take_row(struct reader *r)
                        "neither this row nor one above it has a client's number");
             return;
         }
-        find_notice(r->findings, LIST_AT(&r->list, r->row), bytes_of(NULL, 0),
-                    "a row without a client's number belongs to the client above it, so never sort "
-                    "this file");
+        find_warning(
+            r->findings, LIST_AT(&r->list, r->row), bytes_of(NULL, 0),
+            "a row without a client's number belongs to the client above it, so never sort "
+            "this file");
     }
     if (has_mandate) {
         take_mandate(r);
@@ -389,8 +390,8 @@ static void check_budget(const struct reader *r, struct case_record *budget)
     check_spending(r, budget);
     const struct fact *last = budget->facts[CASE_BUDGET_LAST];
     if (civil_day_split((int32_t)last->number).day == 1) {
-        find_notice(r->findings, AT_LINE(r, budget->line), bytes_text(last->text),
-                    "this budget includes the first of a month as its last day");
+        find_warning(r->findings, AT_LINE(r, budget->line), bytes_text(last->text),
+                     "this budget includes the first of a month as its last day");
     }
 }
 

@@ -342,11 +342,11 @@ static err check_unpaid(struct exporting *x)
 static void warn_of_running_budgets(struct exporting *x, const char *funder)
 {
     (void)fflush(stdout);
-    complain(EXIT_DONE,
-             "warning: the budgets still run here, so both schemes would pay for the same days. "
-             "Before you import %s, end them with `concordat request import %s %s --event amend "
-             "--as %s`. Then repeat this export to another file: it must say that no budget runs",
-             x->path, x->scheme.names[SCHEME_CARE], x->end_path, funder);
+    report_warning(
+        "the budgets still run here, so both schemes would pay for the same days. "
+        "Before you import %s, end them with `concordat request import %s %s --event amend "
+        "--as %s`. Then repeat this export to another file: it must say that no budget runs",
+        x->path, x->scheme.names[SCHEME_CARE], x->end_path, funder);
 }
 
 static void report(const struct exporting *x, const char *funder, const char *left)

@@ -269,7 +269,7 @@ static int run(const struct given *g)
         case_report_print_unmanaged(&m.plan, m.scheme.names[SCHEME_DOCUMENTS], m.office);
     }
     (void)fflush(stdout); /* the findings come last, where people look first */
-    findings_report_marked(&m.findings);
+    (void)findings_report(&m.findings);
     if (!failed(e) && !g->json && m.report.plan == NULL) {
         complain(m.code, "nothing was sent");
     }

@@ -144,11 +144,12 @@ static void report_gaps(struct case_plan *p, const struct people *all)
         const char *party = one->person.cells[PEOPLE_PARTY];
         const struct person *listed = one->in_full ? NULL : people_find(all, party);
         if (listed != NULL && listed->cells[PEOPLE_NAME][0] == '\0') {
-            find_notice(p->findings, &one->person.at, bytes_text(party), "this person has no name");
+            find_warning(p->findings, &one->person.at, bytes_text(party),
+                         "this person has no name");
         }
         if (listed != NULL && one->is[OF_CAREGIVER] && listed->cells[PEOPLE_IBAN][0] == '\0') {
-            find_notice(p->findings, &one->person.at, bytes_text(party),
-                        "the file gives this caregiver no IBAN; check that the payer has one");
+            find_warning(p->findings, &one->person.at, bytes_text(party),
+                         "the file gives this caregiver no IBAN; check that the payer has one");
         }
     }
 }

@@ -247,9 +247,9 @@ static void report_unread(const struct search *s, uint32_t column)
     const struct bytes heading = list_text(&l->header, column);
     const enum case_column meant = overlooked(s, heading);
     if (case_heading_is_sensitive(heading)) {
-        find_notice(l->findings, NULL, heading,
-                    "citizen service numbers and diagnoses are neither sent nor stored; leave "
-                    "these columns out of the export");
+        find_warning(l->findings, NULL, heading,
+                     "citizen service numbers and diagnoses are neither sent nor stored; leave "
+                     "these columns out of the export");
     } else if (meant == CASE_HOURS && list_has_values(l, column)) {
         refuse_other_time(l, heading);
     } else if (meant != CASE_COLUMNS && list_has_values(l, column)) {
@@ -260,10 +260,10 @@ static void report_unread(const struct search *s, uint32_t column)
                    name, name);
         findings_suggest(l->findings, "column", NULL);
     } else if (heading.size > 0) {
-        find_notice(l->findings, NULL, heading, "these columns are not read");
+        find_warning(l->findings, NULL, heading, "these columns are not read");
     } else if (list_has_values(l, column)) {
-        find_notice(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
-                    "column %u has no heading, and is not read", column + 1);
+        find_warning(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
+                     "column %u has no heading, and is not read", column + 1);
     }
 }
 

@@ -229,9 +229,9 @@ static void report_second_agreements(struct case_plan *p)
                 json_object_get(newest, pair_of(p, c->key, facts[CASE_CAREGIVER]->text));
             if (other != NULL && json_object_get(p->recorded->agreements, a->key) == NULL &&
                 recorded_day(other, "until") >= facts[CASE_AGREEMENT_FIRST]->number) {
-                find_notice(p->findings, PLAN_AT(p, a), bytes_text(json_get_text(other, "id")),
-                            "the client already has this agreement with the same caregiver; if it "
-                            "is the one that is meant, write id: and its id as the number");
+                find_warning(p->findings, PLAN_AT(p, a), bytes_text(json_get_text(other, "id")),
+                             "the client already has this agreement with the same caregiver; if it "
+                             "is the one that is meant, write id: and its id as the number");
             }
         }
     }

@@ -374,11 +374,12 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     c.recorded = json_object_get(p->recorded->agreements, agreement->key);
     c.is_new = json_array_size(json_object_get(c.recorded, "wordings")) == 0;
     if (c.is_new && agreement->wordings->facts[CASE_AGREEMENT]->number != 0) {
-        find_notice(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
-                    "you manage no agreement with this id, so it is entered as a new one, as is "
-                    "right for a case from another scheme; if it "
-                    "exists in this one, its funder must first share it (after an upgrade, that is "
-                    "the office)");
+        find_warning(
+            p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
+            "you manage no agreement with this id, so it is entered as a new one, as is "
+            "right for a case from another scheme; if it "
+            "exists in this one, its funder must first share it (after an upgrade, that is "
+            "the office)");
         json_array_append_new(p->unmanaged, json_string(agreement->key));
     }
     if (c.is_new) {
@@ -397,8 +398,8 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     const int32_t since = recorded_day(newest, "since");
     if (since > agreement->wordings->facts[CASE_AGREEMENT_FIRST]->number &&
         row_on(&c, since) == NULL) {
-        find_notice(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
-                    "the ledger has a later wording of this agreement, which stays");
+        find_warning(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
+                     "the ledger has a later wording of this agreement, which stays");
     }
 }
 
@@ -466,8 +467,8 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
             json_object_get(json_object_get(p->recorded->agreements, a->key), "wordings");
         const json_t *newest = json_array_get(wordings, json_array_size(wordings) - 1);
         if (recorded_day(newest, "until") <= last_day->number) {
-            find_notice(p->findings, PLAN_AT(p, a), bytes_text(a->key),
-                        "this agreement ends before the move, so the new funder does not get it");
+            find_warning(p->findings, PLAN_AT(p, a), bytes_text(a->key),
+                         "this agreement ends before the move, so the new funder does not get it");
             continue;
         }
         share(p, a, funder);

@@ -56,9 +56,9 @@ static const char *paid_through_text(struct case_plan *p, const struct case_reco
 static void set_opening(struct case_plan *p, const struct case_record *b)
 {
     if (case_plan_paid_through(p, b) > b->facts[CASE_BUDGET_LAST]->number) {
-        find_notice(p->findings, PLAN_AT(p, b), bytes_text(b->key),
-                    "this budget is paid beyond its last day, so the one that follows it does not "
-                    "pay those days again");
+        find_warning(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                     "this budget is paid beyond its last day, so the one that follows it does not "
+                     "pay those days again");
     }
     case_plan_add(p, b, SCHEME_CARE, "set_opening",
                   json_pack("{ss ss ss*}", "id", b->key, "amount", b->facts[CASE_SPENT]->text,
@@ -281,8 +281,8 @@ void case_plan_budgets(struct case_plan *p, const struct case_record *client, js
             grant(p, b);
         }
         if (twice.by != NULL && (is_added || begins_earlier)) {
-            find_notice(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
-                        paid_twice_text(p, twice));
+            find_warning(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
+                         paid_twice_text(p, twice));
         }
     }
 }

@@ -75,10 +75,10 @@ static void name_other_periods(struct case_plan *p, const struct case_record *m)
 {
     JSON_EACH (one, json_object_get(p->recorded->mandates, m->client->key)) {
         if (is_other_period(p, m, one) && !is_in_file(p, m->client, one)) {
-            find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
-                        "her mandate from %s to %s stays; if that is wrong, send `revoke` for %s",
-                        json_get_text(one, "from"), case_day_text(&p->arena, end_of(one)),
-                        json_get_text(one, "id"));
+            find_warning(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                         "her mandate from %s to %s stays; if that is wrong, send `revoke` for %s",
+                         json_get_text(one, "from"), case_day_text(&p->arena, end_of(one)),
+                         json_get_text(one, "id"));
         }
     }
 }
@@ -127,10 +127,10 @@ static int32_t fitted(struct case_plan *p, const struct case_record *m, int32_t 
     if (last == NULL || last->number > longest) {
         char day[CIVIL_DATE_TEXT_MAX];
         civil_day_print(longest, day);
-        find_notice(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
-                    "a mandate lasts at most %lld years, so this one ends on %s; an import in its "
-                    "last year prolongs it",
-                    (long long)p->longest_years, day);
+        find_warning(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
+                     "a mandate lasts at most %lld years, so this one ends on %s; an import in its "
+                     "last year prolongs it",
+                     (long long)p->longest_years, day);
         return longest;
     }
     return (int32_t)last->number;
@@ -210,10 +210,10 @@ static void check_first_day(struct case_plan *p, const struct case_record *m, co
             return;
         }
     }
-    find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
-                "this mandate is recorded from %s, and its first day is not changed; if that is "
-                "wrong, send `revoke` for %s, and `attest` for the right days",
-                json_get_text(was, "from"), json_get_text(was, "id"));
+    find_warning(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                 "this mandate is recorded from %s, and its first day is not changed; if that is "
+                 "wrong, send `revoke` for %s, and `attest` for the right days",
+                 json_get_text(was, "from"), json_get_text(was, "id"));
 }
 
 static void lengthen(struct case_plan *p, const struct case_record *m, const json_t *was,
@@ -225,8 +225,8 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
     const int32_t longest = longest_until(p, p->today);
     const bool begins_anew = first != NULL && first->number > end;
     if (!begins_anew && (strcmp(reason, "fraud") == 0 || strcmp(reason, "court") == 0)) {
-        find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
-                    "this mandate was revoked for fraud or by the court, and is not given again");
+        find_warning(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                     "this mandate was revoked for fraud or by the court, and is not given again");
     } else if (reason[0] != '\0' || end < p->today) {
         const char *doubt = reason[0] != '\0' && !begins_anew ? "the mandate was revoked" : NULL;
         if (moves_end(p, m, was, last < longest ? last : longest, doubt)) {
@@ -251,9 +251,9 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
     const struct fact *stated = mandate->facts[CASE_MANDATE_LAST];
     const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
     if (spans_a_gap(p, mandate)) {
-        find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                    "this period spans two of her mandates, and is skipped; give each of them a "
-                    "row, and the days between them another");
+        find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                     "this period spans two of her mandates, and is skipped; give each of them a "
+                     "row, and the days between them another");
         return;
     }
     bool has_other = false;
@@ -264,14 +264,14 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
         return;
     }
     if (last < p->today) {
-        find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                    "this mandate is over, and is skipped");
+        find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                     "this mandate is over, and is skipped");
     } else if (was == NULL) {
         attest(p, mandate, p->today)->may_exist = !has_other;
         if (has_other) {
-            find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                        "this representative also has a mandate with another relation; to end it, "
-                        "add a row with that relation and its last day");
+            find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                         "this representative also has a mandate with another relation; to end it, "
+                         "add a row with that relation and its last day");
         }
     } else if (last > end_of(was)) {
         lengthen(p, mandate, was, last);

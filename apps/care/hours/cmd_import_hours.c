@@ -244,7 +244,7 @@ static int run(const struct given *g)
     }
     arena_init(&m.arena, IMPORT_ARENA_MAX);
     const err e = import(&m);
-    findings_report_marked(&m.findings);
+    (void)findings_report(&m.findings);
     if (g->json && !failed(e)) {
         mapping_report_print(m.has_report ? hours_report_json(&m.cases, &m.plan, is_preview(g))
                                           : NULL,

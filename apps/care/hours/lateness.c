@@ -32,15 +32,15 @@ static void check_late_period(const struct hours_requests *r, struct period *p)
                    "this claim would be rejected as late, because today stands in for its dates; "
                    "give --received DATE, even if that is today, or --handed-over-on DATE");
     } else if (is_late_by_default(r, p)) {
-        find_notice(r->findings, at, id,
-                    "this claim is held as late, because today stands in for its dates; if they "
-                    "were earlier, give --received DATE or --handed-over-on DATE, with --replace");
+        find_warning(r->findings, at, id,
+                     "this claim is held as late, because today stands in for its dates; if they "
+                     "were earlier, give --received DATE or --handed-over-on DATE, with --replace");
     }
     if (p->role == ROLE_HOLDER && period_has_reason(p, "R03") &&
         civil_day_month(p->before) != p->before) {
-        find_notice(r->findings, at, id,
-                    "the term for this part of a month runs from the part's last day; for a paper "
-                    "claim that an officer enters, it runs from the end of the month");
+        find_warning(r->findings, at, id,
+                     "the term for this part of a month runs from the part's last day; for a paper "
+                     "claim that an officer enters, it runs from the end of the month");
     }
 }
 

@@ -183,8 +183,8 @@ static void check_name(const struct matcher *m, const struct visit *v, const cha
 {
     const char *stored = cases_name_of(m->cases, party);
     if (written[0] != '\0' && stored == NULL) {
-        find_notice(m->findings, &v->at, bytes_text(written),
-                    "this name is not checked, since no stored people list has the person");
+        find_warning(m->findings, &v->at, bytes_text(written),
+                     "this name is not checked, since no stored people list has the person");
     } else if (written[0] != '\0' && !names_agree(written, stored)) {
         find_fault(m->findings, &v->at, bytes_text(written),
                    "this row is about %s, whose name is %s; correct the number or the name", party,
@@ -231,19 +231,19 @@ static void check_terms(const struct matcher *m, const struct match *it,
     const struct bytes id = bytes_text(it->agreement->id);
     const int64_t due = ((v->minutes * it->rate) + 30) / 60;
     if (v->day < w->from || v->day > w->until) {
-        find_notice(m->findings, &v->at, id,
-                    "this day is outside the agreement, so it is not paid (R07)");
+        find_warning(m->findings, &v->at, id,
+                     "this day is outside the agreement, so it is not paid (R07)");
     } else if (w->rate != FIGURE_UNKNOWN && it->rate != w->rate) {
-        find_notice(m->findings, &v->at, id,
-                    "this rate is not the agreed one, so the day is not paid (R09)");
+        find_warning(m->findings, &v->at, id,
+                     "this rate is not the agreed one, so the day is not paid (R09)");
     }
     if (v->amount == FIGURE_UNKNOWN || llabs(v->amount - due) <= 1) {
         return;
     }
     if (v->is_rounded && llabs(v->amount - due) * 60 <= it->rate) {
-        find_notice(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
-                    "this is claimed instead of the row's amount, because the duration is rounded "
-                    "to whole minutes");
+        find_warning(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
+                     "this is claimed instead of the row's amount, because the duration is rounded "
+                     "to whole minutes");
     } else {
         find_fault(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
                    "this is what the hours cost at the rate, but the row has another amount; check "
@@ -324,9 +324,9 @@ static void report_repeats(const struct matcher *m, const struct match *all, siz
                        (unsigned long long)latest->visit->at.line);
             findings_suggest(m->findings, "allow-overlaps", NULL);
         } else if (!has_times && it > all && compare_visits(it - 1, it) == 0) {
-            find_notice(m->findings, &v->at, bytes_of(NULL, 0),
-                        "this row equals line %llu; both count, as two visits",
-                        (unsigned long long)it[-1].visit->at.line);
+            find_warning(m->findings, &v->at, bytes_of(NULL, 0),
+                         "this row equals line %llu; both count, as two visits",
+                         (unsigned long long)it[-1].visit->at.line);
         }
         if (has_times && (latest == NULL || v->end_s > latest->visit->end_s)) {
             latest = it;
@@ -413,7 +413,7 @@ struct care_days match_visits(struct cases *c, const struct visits *visits,
     for (const struct visit *v = visits->items; v < visits->items + visits->count; v++) {
         if (is_for_other_funder(c, v)) {
             days.other_funder_lines[days.strange_count++] = v->at.line;
-            find_notice(
+            find_warning(
                 f, &v->at, bytes_of(NULL, 0),
                 "this row is LEFT OUT, since it is another funder's; its officer enters it");
         } else {

@@ -145,13 +145,13 @@ static bool check_budget(const struct planner *p, const struct care_day *d,
                    "this client has no such budget on this day, or %s may not read it",
                    p->cases->signer);
     } else if (count == 0) {
-        find_notice(p->findings, &d->at, party,
-                    "this day is LEFT OUT, since no budget that %s reads covers it; after a move, "
-                    "the other funder enters it",
-                    p->cases->signer);
+        find_warning(p->findings, &d->at, party,
+                     "this day is LEFT OUT, since no budget that %s reads covers it; after a move, "
+                     "the other funder enters it",
+                     p->cases->signer);
     } else if (d->day <= budget->paid_through) {
-        find_notice(p->findings, &d->at, party,
-                    "this day is LEFT OUT, since it was paid before the budget was imported");
+        find_warning(p->findings, &d->at, party,
+                     "this day is LEFT OUT, since it was paid before the budget was imported");
     } else {
         return true;
     }
@@ -267,9 +267,9 @@ static void compare_with_sheet(const struct planner *pl, const struct period *p,
             const long long minutes = handed == NULL ? 0 : handed->filed;
             char date[CIVIL_DATE_TEXT_MAX];
             civil_day_print(day, date);
-            find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-                        "the caregiver's timesheet DIFFERS, first on %s, where it has %s h", date,
-                        arena_printf(pl->cases->arena, "%lld:%02lld", minutes / 60, minutes % 60));
+            find_warning(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                         "the caregiver's timesheet DIFFERS, first on %s, where it has %s h", date,
+                         arena_printf(pl->cases->arena, "%lld:%02lld", minutes / 60, minutes % 60));
             return;
         }
     }
@@ -307,10 +307,10 @@ static err compare_with_other_agreements(const struct planner *pl, const struct 
             if (claim != NULL) {
                 char date[CIVIL_DATE_TEXT_MAX];
                 civil_day_print(p->days[i]->day, date);
-                find_notice(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
-                            "this caregiver's hours are ALSO CLAIMED in %s, first on %s; if they "
-                            "are the same hours, remove them from the file",
-                            claim->id, date);
+                find_warning(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
+                             "this caregiver's hours are ALSO CLAIMED in %s, first on %s; if they "
+                             "are the same hours, remove them from the file",
+                             claim->id, date);
                 return err_ok();
             }
         }
@@ -321,22 +321,22 @@ static err compare_with_other_agreements(const struct planner *pl, const struct 
 static void note_decided(const struct planner *pl, const struct period *p, const char *id)
 {
     if (p->role == ROLE_OFFICER) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
-                    "this claim is decided with other hours, and is not filed again; to propose a "
-                    "correction, give --correct --reason TEXT");
+        find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
+                     "this claim is decided with other hours, and is not filed again; to propose a "
+                     "correction, give --correct --reason TEXT");
         findings_suggest(pl->findings, "correct", NULL);
     } else {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
-                    "this claim has other hours, and is not filed again; the client reports the "
-                    "mistake, and an officer imports the file with --correct");
+        find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
+                     "this claim has other hours, and is not filed again; the client reports the "
+                     "mistake, and an officer imports the file with --correct");
     }
 }
 
 static void note_waiting(const struct planner *pl, const struct period *p, const char *id)
 {
-    find_notice(pl->findings, &p->days[0]->at, bytes_text(id),
-                "other hours were sent for this period, and are not paid; give --replace to send "
-                "these instead");
+    find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
+                 "other hours were sent for this period, and are not paid; give --replace to send "
+                 "these instead");
     findings_suggest(pl->findings, "replace", NULL);
 }
 
@@ -377,9 +377,9 @@ static err decide_sheet(const struct planner *pl, struct period *p)
     const bool is_same_sheet = sheet != NULL && is_same(p, &sheet->days);
     const bool is_returned = sheet != NULL && sheet->is_returned && p->recorded == NULL;
     if (is_returned && is_same_sheet && !pl->options->replaces) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-                    "the client has returned these hours; correct them, or give --replace to send "
-                    "them again");
+        find_warning(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                     "the client has returned these hours; correct them, or give --replace to send "
+                     "them again");
     } else if (is_claimed_so || (is_same_sheet && !is_returned)) {
         p->action = PERIOD_UNCHANGED;
     } else if (p->recorded != NULL) {
@@ -470,19 +470,20 @@ static err decide_claim(const struct planner *pl, struct period *p)
     const bool is_unchanged = is_same_claim(p);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
     if (is_withdrawn && is_unchanged && !replaces) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                    "this claim was withdrawn; give --replace to file the same hours again");
+        find_warning(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                     "this claim was withdrawn; give --replace to file the same hours again");
     } else if (!is_withdrawn && is_unchanged) {
         p->repeats_claim = !has_other_months(p);
         p->repeats_draft = p->repeats_claim && is_same_draft(p);
     } else if (!is_withdrawn && has_other_months(p)) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                    "this claim has other hours, and days in further months; to change it, put all "
-                    "of them in the file");
+        find_warning(
+            pl->findings, &p->days[0]->at, bytes_text(old->id),
+            "this claim has other hours, and days in further months; to change it, put all "
+            "of them in the file");
     } else if (is_open && (strcmp(old->status, "held") != 0 || old->paid > 0)) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                    "this claim has other hours, and is under review; it can be corrected once "
-                    "that is decided");
+        find_warning(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                     "this claim has other hours, and is under review; it can be corrected once "
+                     "that is decided");
     } else if (is_withdrawn || (replaces && (is_open || !case_claim_is_alive(old)))) {
         period_file_again(p);
     } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
@@ -516,8 +517,8 @@ static err decide_cancelled(const struct planner *pl, const struct care_day *d)
     }
     if (claim == NULL || !case_claim_is_alive(claim) ||
         words_have("held objected", claim->status)) {
-        find_notice(pl->findings, &d->at, bytes_of(NULL, 0),
-                    "this row has no hours and is skipped");
+        find_warning(pl->findings, &d->at, bytes_of(NULL, 0),
+                     "this row has no hours and is skipped");
         return err_ok();
     }
     if (hours_plan_find(pl->plan, claim) != NULL) {

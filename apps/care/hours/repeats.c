@@ -76,9 +76,10 @@ static bool may_correct(const struct repeats *r, const struct period *p)
             continue;
         }
         if (r->options->corrects && old->is_reviewed && has_cut_day(old)) {
-            find_notice(r->findings, &p->days[i]->at, claim_name(p),
-                        "a review has refused hours of this day, so the claim is not judged "
-                        "again; to correct its other days, enter only the hours that were allowed");
+            find_warning(
+                r->findings, &p->days[i]->at, claim_name(p),
+                "a review has refused hours of this day, so the claim is not judged "
+                "again; to correct its other days, enter only the hours that were allowed");
         }
         return false;
     }
@@ -124,13 +125,13 @@ static void decide_filing(const struct repeats *r, struct period *p, const struc
         period_file_again(p);
     } else if (is_due) {
         p->is_outdated = true;
-        find_notice(r->findings, at, claim_name(p),
-                    "these hours would be decided otherwise now; give --replace to file them "
-                    "again");
+        find_warning(r->findings, at, claim_name(p),
+                     "these hours would be decided otherwise now; give --replace to file them "
+                     "again");
         findings_suggest(r->findings, "replace", NULL);
     } else if (now->is_late && r->options->replaces) {
-        find_notice(r->findings, at, claim_name(p),
-                    "this claim is late with these dates, and is not filed again");
+        find_warning(r->findings, at, claim_name(p),
+                     "this claim is late with these dates, and is not filed again");
     }
 }
 
@@ -181,19 +182,19 @@ static void decide_correction(const struct repeats *r, struct period *p, const s
         p->action = PERIOD_DROP;
     } else if (has_wrong_draft) {
         p->action = PERIOD_CHANGED;
-        find_notice(r->findings, at, claim_name(p),
-                    "a correction with other hours or another amount waits for this claim; if the "
-                    "file is right, give --correct --reason TEXT");
+        find_warning(r->findings, at, claim_name(p),
+                     "a correction with other hours or another amount waits for this claim; if the "
+                     "file is right, give --correct --reason TEXT");
         findings_suggest(r->findings, "correct", NULL);
     } else if (is_due) {
-        find_notice(r->findings, at, claim_name(p),
-                    "more is due for these hours now; to propose a correction, give --correct "
-                    "--reason TEXT");
+        find_warning(r->findings, at, claim_name(p),
+                     "more is due for these hours now; to propose a correction, give --correct "
+                     "--reason TEXT");
         findings_suggest(r->findings, "correct", NULL);
     } else if (trial->draft_after != FIGURE_UNKNOWN && trial->draft_after < old->paid) {
-        find_notice(r->findings, at, claim_name(p),
-                    "a correction would pay less for the same hours, and is not proposed; after a "
-                    "changed fact, recalculate the claims");
+        find_warning(r->findings, at, claim_name(p),
+                     "a correction would pay less for the same hours, and is not proposed; after a "
+                     "changed fact, recalculate the claims");
     }
 }
 
@@ -201,9 +202,10 @@ static void decide(const struct repeats *r, struct period *p, const struct perio
 {
     const struct case_claim *old = p->recorded;
     if (may_file_again(p) && old->is_late && !is_held(old) && !r->options->replaces) {
-        find_notice(r->findings, &p->days[0]->at, claim_name(p),
-                    "this claim was rejected as late; if its dates were wrong, give the right ones "
-                    "and --replace");
+        find_warning(
+            r->findings, &p->days[0]->at, claim_name(p),
+            "this claim was rejected as late; if its dates were wrong, give the right ones "
+            "and --replace");
         findings_suggest(r->findings, "replace", NULL);
     } else if (period_is_filed(trial)) {
         decide_filing(r, p, trial);

@@ -54,10 +54,9 @@ err archive_begin(const struct archive_request *request, struct archive *ret)
     if (access(path, X_OK) != 0 && errno == EACCES) {
         ret->unreadable = true;
         ret->unwritable = true;
-        complain(EXIT_DONE,
-                 "the archive is not used, so a reprint may differ: no permission for %s; "
-                 "name another folder with --directory",
-                 path);
+        report_warning("the archive is not used, so a reprint may differ: no permission for %s; "
+                       "name another folder with --directory",
+                       path);
     }
     TRY(law_predecessors(request->law, bytes_text(request->issuer), &earlier));
     for (size_t i = 0; i < earlier.count; i++) {
@@ -91,9 +90,9 @@ bool archive_lock(struct archive *a)
     }
     a->unwritable = true;
     if (a->as_issuer) {
-        complain(EXIT_DONE, "documents are not archived, so a reprint may differ: %s; %s", why.text,
-                 folder->in_job ? "ask the gateway's operator"
-                                : "name another folder with --directory");
+        report_warning("documents are not archived, so a reprint may differ: %s; %s", why.text,
+                       folder->in_job ? "ask the gateway's operator"
+                                      : "name another folder with --directory");
     }
     return false;
 }

@@ -162,10 +162,10 @@ err archive_seal(struct archive *a, struct unsigned_requests *unsent)
         return err_ok();
     }
     if (unsent == NULL && profile_key_path(&a->request.law->session->profile, issuer) == NULL) {
-        complain(EXIT_DONE,
-                 "documents without a seal on the ledger: %zu; run this again with the key of %s, "
-                 "or with --unsigned",
-                 count, issuer);
+        report_warning(
+            "documents without a seal on the ledger: %zu; run this again with the key of %s, "
+            "or with --unsigned",
+            count, issuer);
         return err_ok();
     }
     struct sealing s = {.archive = a, .next = json_object_iter(a->unsealed)};

@@ -343,11 +343,11 @@ static err respond_with(struct directory_command *c, json_t *accounts, json_t *i
 static void explain_state(const char *state)
 {
     if (strcmp(state, "disputed") == 0) {
-        complain(EXIT_DONE, "note: the account stays disputed until whoever has disputed it "
-                            "confirms or withdraws: the payee or her guardian, or the checker");
+        report_note("the account stays disputed until whoever has disputed it "
+                    "confirms or withdraws: the payee or her guardian, or the checker");
     } else if (strcmp(state, "waiting") == 0) {
-        complain(EXIT_DONE, "note: the account still waits; only the confirmation of the list's "
-                            "checker can shorten that");
+        report_note("the account still waits; only the confirmation of the list's "
+                    "checker can shorten that");
     }
 }
 

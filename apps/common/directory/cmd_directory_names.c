@@ -148,7 +148,7 @@ static err take_list(void *context, struct list_in_force *list)
 {
     struct lookup *l = context;
     if (failed(open_index(list))) {
-        complain(EXIT_DONE, "%s", l->law->session->why.text);
+        report_warning("%s", l->law->session->why.text);
         index_close(list->stored.index);
         list->stored.index = index_open(NULL);
     }
@@ -355,7 +355,7 @@ static void show_names(const struct lookup *l, bool json)
         putchar('\n');
     }
     if (l->more) {
-        complain(EXIT_DONE, "more than %d names match; add a word", SEARCH_RESULTS_MAX);
+        report_note("more than %d names match; add a word", SEARCH_RESULTS_MAX);
     }
 }
 

@@ -242,8 +242,8 @@ static void show_proposal(const struct proposal *p)
     }
     puts(p->party);
     JSON_EACH (person, p->similar) {
-        complain(EXIT_DONE, "warning: %s has the same %s", json_get_text_or_null(person, "party"),
-                 json_get_bool(person, "same_name") ? "name" : "IBAN");
+        report_warning("%s has the same %s", json_get_text_or_null(person, "party"),
+                       json_get_bool(person, "same_name") ? "name" : "IBAN");
     }
 }
 

@@ -80,9 +80,10 @@ static err choose_folder(const struct directory *d, struct session *s, const cha
         return err_ok();
     }
     if (!quiet) {
-        complain(EXIT_DONE, "%s belongs to another ledger; %s %s", f->path,
-                 d->named ? "to keep them apart, name another directory than" : "this one uses",
-                 d->named ? d->root : separate);
+        report_warning("%s belongs to another ledger; %s %s", f->path,
+                       d->named ? "to keep them apart, name another directory than"
+                                : "this one uses",
+                       d->named ? d->root : separate);
     }
     if (d->named) {
         f->claimant[0] = '\0';

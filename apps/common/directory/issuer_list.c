@@ -125,8 +125,8 @@ static void load_unregistered(struct loading *l)
         return;
     }
     if (parse(l, &l->result->people) && wants_all && failed(keep_version(l))) {
-        complain(EXIT_DONE, "changed accounts may go unnoticed, as no version is kept: %s",
-                 l->why->text);
+        report_warning("changed accounts may go unnoticed, as no version is kept: %s",
+                       l->why->text);
     }
 }
 
@@ -222,8 +222,8 @@ static err refuse_differences(const struct loading *l, const json_t *parties)
     }
     TRY(stored_list_status(&l->list.stored));
     for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
-        complain(EXIT_DONE, "the details of %s differ from those signed on the ledger",
-                 json_string_value(json_array_get(parties, i)));
+        report_warning("the details of %s differ from those signed on the ledger",
+                       json_string_value(json_array_get(parties, i)));
     }
     if (all_lost) {
         return err_fail(l->why, ERR_CONFLICT,
@@ -394,8 +394,8 @@ void issuer_list_warn(const struct issuer_list *list, const struct law *law)
     }
     char day[CIVIL_DATE_TEXT_MAX];
     civil_day_print(change_day(change), day);
-    complain(EXIT_DONE, "the account of %s changed on %s from %s to %s", list->owner, day,
-             json_get_text_or_null(change, "old"), json_get_text_or_null(change, "new"));
+    report_warning("the account of %s changed on %s from %s to %s", list->owner, day,
+                   json_get_text_or_null(change, "old"), json_get_text_or_null(change, "new"));
 }
 
 void issuer_list_done(struct issuer_list *list)

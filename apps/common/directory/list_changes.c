@@ -230,11 +230,11 @@ void shared_accounts_warn(const json_t *shared)
             const char *party = json_string_value(json_array_get(parties, k));
             buf_printf(&names, "%s%s", k == 0 ? "" : ", ", k < WARNING_PARTIES_MAX ? party : "...");
         }
-        complain(EXIT_DONE, "%zu people share the account %s: %.*s", json_array_size(parties),
-                 json_get_text_or_null(group, "iban"), (int)names.size, (const char *)names.data);
+        report_warning("%zu people share the account %s: %.*s", json_array_size(parties),
+                       json_get_text_or_null(group, "iban"), (int)names.size,
+                       (const char *)names.data);
     }
     if (count > WARNINGS_MAX) {
-        complain(EXIT_DONE, "%zu more accounts are shared; --json lists them",
-                 count - WARNINGS_MAX);
+        report_warning("%zu more accounts are shared; --json lists them", count - WARNINGS_MAX);
     }
 }

@@ -60,7 +60,7 @@ void list_check_people(const struct people *people, bool signs, struct findings 
         if (problem != NULL && signs) {
             find_fault(f, &p->at, bytes_text(p->cells[PEOPLE_IBAN]), "%s", problem);
         } else if (problem != NULL) { /* the names are usable; bank commands refuse the account */
-            find_notice(f, &p->at, bytes_text(p->cells[PEOPLE_IBAN]), "%s", problem);
+            find_warning(f, &p->at, bytes_text(p->cells[PEOPLE_IBAN]), "%s", problem);
         }
     }
     contacts_check(people, f);
@@ -166,8 +166,8 @@ static err check_losses(struct list_store *s, size_t people_before)
 static void report_erased(struct list_store *s, const struct person *p, bool needs_readmit)
 {
     if (s->request.readmit || !needs_readmit) {
-        find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
-                    "%s was erased, and this list adds her again", p->cells[PEOPLE_PARTY]);
+        find_warning(&s->findings, &p->at, bytes_of(NULL, 0),
+                     "%s was erased, and this list adds her again", p->cells[PEOPLE_PARTY]);
     } else {
         find_fault(&s->findings, &p->at, bytes_of(NULL, 0),
                    "%s was erased; delete her row, or use `directory store --readmit`",
@@ -218,9 +218,9 @@ static size_t add_missing(struct list_store *s, const json_t *missing, struct pe
         json_object_set_new(s->lost, party, json_boolean(changes_account));
         if (changes_account && lost_change_reverts_account(&s->list, p)) {
             json_array_append_new(s->reverted, json_string(party));
-            find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
-                        "the account of %s changed after the backup, and this row has an older one",
-                        party);
+            find_warning(
+                &s->findings, &p->at, bytes_of(NULL, 0),
+                "the account of %s changed after the backup, and this row has an older one", party);
         }
     }
     return json_object_size(s->lost);
@@ -529,7 +529,7 @@ static err send_entries(struct list_store *s, json_t *items)
         }
         TRY(send_items(s, "store", "entries", items, REGISTRY_ITEMS_MAX));
         if ((i + 1) % PROGRESS_PEOPLE == 0 && s->request.unsent == NULL) {
-            complain(EXIT_DONE, "signing: %zu of %zu people", i + 1, s->people.count);
+            report_progress("signing: %zu of %zu people", i + 1, s->people.count);
         }
     }
     if (owner != NULL) {
@@ -646,12 +646,11 @@ void list_store_print(const struct list_store *store)
     printf("people: %zu (%zu added, %zu changed, %zu removed); %s\n", store->people.count, c->added,
            c->changed, c->removed, outcome_text(store));
     if (store->signs && !store->list.registration.registered && store->request.checker == NULL) {
-        complain(EXIT_DONE,
-                 "without --checker, every changed account waits its full time. Later, only the "
-                 "trustee of " REGISTRY_CONTRACT
-                 " can name one: `concordat submit " REGISTRY_CONTRACT
-                 " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
-                 store->request.owner, store->request.law->name);
+        report_warning(
+            "without --checker, every changed account waits its full time. Later, only the "
+            "trustee of " REGISTRY_CONTRACT " can name one: `concordat submit " REGISTRY_CONTRACT
+            " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
+            store->request.owner, store->request.law->name);
     }
     if (store->list.registration.registered && !store->list.registration.loading &&
         list_changes_waiting(c->items) != NULL) {
@@ -665,11 +664,10 @@ void list_store_note_folder(const struct list_store *store)
     const struct list_store_request *r = &store->request;
     if (!r->check && !r->folder->in_job && r->law->session->profile.nodes[0].gateway != NULL &&
         !backup_age_read(r->folder).configured) {
-        complain(EXIT_DONE,
-                 "note: the list is in %s, which has no backup. A gateway with another directory "
-                 "does not see it: store it there, under Names and addresses, or name that "
-                 "directory in $CONCORDAT_DIRECTORY",
-                 r->folder->path);
+        report_note("the list is in %s, which has no backup. A gateway with another directory "
+                    "does not see it: store it there, under Names and addresses, or name that "
+                    "directory in $CONCORDAT_DIRECTORY",
+                    r->folder->path);
     }
 }
 

@@ -235,8 +235,8 @@ static err judge_hidden(const struct law *law, const char *owner, json_t *hidden
                         json_object_iter_key(json_object_iter(hidden)), owner);
     }
     for (void *at = json_object_iter(hidden); at != NULL; at = json_object_iter_next(hidden, at)) {
-        complain(EXIT_DONE, "warning: %s may not read all of %s, so it may miss an amount of hers",
-                 owner, json_object_iter_key(at));
+        report_warning("%s may not read all of %s, so it may miss an amount of hers", owner,
+                       json_object_iter_key(at));
     }
     return err_ok();
 }
@@ -254,8 +254,8 @@ static err warn_of_balance(void *context, struct law *law)
     const char *const *party = (const char *const *)context;
     const err e = check_balances(law, *party, NULL);
     if (err_is(e, ERR_CONFLICT)) {
-        complain(EXIT_DONE, "warning: in %s, %s; settle it before a pruning deletes %s for good",
-                 law->name, law->session->why.text, *party);
+        report_warning("in %s, %s; settle it before a pruning deletes %s for good", law->name,
+                       law->session->why.text, *party);
         return err_ok();
     }
     return e;
@@ -323,15 +323,13 @@ static err warn_of_agreements(const struct law *law, const char *party, int32_t 
     const err e = rows_close(&rows);
     const bool is_hidden = session_is_hidden(law->session, e);
     if (runs) {
-        complain(EXIT_DONE,
-                 "warning: %s has a running care agreement, whose letters and payments need her "
-                 "details; set its last day",
-                 party);
+        report_warning("%s has a running care agreement, whose letters and payments need her "
+                       "details; set its last day",
+                       party);
     } else if (is_hidden || rows.partial) {
-        complain(EXIT_DONE,
-                 "warning: this profile does not read all care agreements; ask her funder whether "
-                 "%s has a running one",
-                 party);
+        report_warning("this profile does not read all care agreements; ask her funder whether "
+                       "%s has a running one",
+                       party);
     }
     return is_hidden ? err_ok() : e;
 }
@@ -360,17 +358,16 @@ err open_amounts_warn_if_admitted(const struct law *law, const char *party, stru
     const int32_t last =
         ret->is_admitted ? NO_DAY : last_day_of_corrections(law, search.until, today);
     if (ret->is_admitted) {
-        complain(EXIT_DONE,
-                 "warning: %s still has a running meter, and cannot be billed without a name; set "
-                 "the meter's last day",
-                 party);
+        report_warning("%s still has a running meter, and cannot be billed without a name; set "
+                       "the meter's last day",
+                       party);
     } else if (last != NO_DAY) {
         ret->correctable_until[civil_day_print(last, ret->correctable_until)] = '\0';
-        complain(EXIT_DONE,
-                 "warning: if the last month of %s is not billed yet, her final invoice needs her "
-                 "name. So does a correction, and her bills can be corrected until %s. For either, "
-                 "she would have to be stored again",
-                 party, ret->correctable_until);
+        report_warning(
+            "if the last month of %s is not billed yet, her final invoice needs her "
+            "name. So does a correction, and her bills can be corrected until %s. For either, "
+            "she would have to be stored again",
+            party, ret->correctable_until);
     }
     return warn_of_agreements(law, party, today);
 }

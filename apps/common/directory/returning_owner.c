@@ -65,10 +65,9 @@ err returning_owner_check(const struct list_in_force *list)
     }
     for (size_t i = 1; i < list->line.count; i++) {
         if (is_of_term_before(list, list->line.parties[i])) {
-            complain(EXIT_DONE,
-                     "warning: this people list is from an earlier term of %s; ask %s for changed "
-                     "accounts, and store the list again",
-                     list->stored.owner, list->line.parties[i]);
+            report_warning("this people list is from an earlier term of %s; ask %s for changed "
+                           "accounts, and store the list again",
+                           list->stored.owner, list->line.parties[i]);
         }
     }
     return err_ok();
@@ -80,10 +79,9 @@ static err find_reverted_in(struct stored_list *kept, const struct people *befor
     TRY(stored_list_open(kept));
     const err e = stored_list_refresh(kept);
     if (err_is(e, ERR_INVALID)) { /* she cannot repair it, and must store before anything else */
-        complain(EXIT_DONE,
-                 "warning: %s has errors, so this list may have accounts that it has replaced; "
-                 "ask %s for changed accounts",
-                 kept->path, kept->owner);
+        report_warning("%s has errors, so this list may have accounts that it has replaced; "
+                       "ask %s for changed accounts",
+                       kept->path, kept->owner);
     } else {
         TRY(e);
     }
@@ -95,9 +93,9 @@ static err find_reverted_in(struct stored_list *kept, const struct people *befor
             committed_value_equal(p, was, PEOPLE_IBAN) &&
             !committed_value_equal(p, &later->person, PEOPLE_IBAN)) {
             json_array_append_new(parties, json_string(party));
-            find_notice(f, &p->at, bytes_of(NULL, 0),
-                        "%s has changed the account of %s, and this row has the older one",
-                        kept->owner, party);
+            find_warning(f, &p->at, bytes_of(NULL, 0),
+                         "%s has changed the account of %s, and this row has the older one",
+                         kept->owner, party);
         }
     }
     return stored_list_status(kept);

@@ -214,10 +214,11 @@ static void print_text(struct showing *s, struct dues_cases cases)
         is_unknown |= uses(c, PAYMENT_UNKNOWN);
     }
     if (is_unknown) {
-        complain(EXIT_DONE, "the method depends on %s",
-                 s->list.found
-                     ? "a bank file that this directory lacks; ask the office"
-                     : "the people list; the office stores it with `concordat directory store`");
+        report_warning(
+            "the method depends on %s",
+            s->list.found
+                ? "a bank file that this directory lacks; ask the office"
+                : "the people list; the office stores it with `concordat directory store`");
     }
 }
 

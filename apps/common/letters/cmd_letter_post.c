@@ -108,7 +108,7 @@ static void print_waiting(const json_t *report)
                remark_on(one), mail == NULL ? "" : "; e-mail: ", mail == NULL ? "" : mail);
     }
     if (json_get_bool(report, "more")) {
-        complain(EXIT_DONE, "more letters wait; post these first, or raise --limit");
+        report_note("more letters wait; post these first, or raise --limit");
     }
     for (size_t i = 0; i < json_array_size(unwritten); i++) {
         printf("not written yet: %s\n", json_string_value(json_array_get(unwritten, i)));
@@ -210,20 +210,18 @@ static void warn_of_outdated(struct directory_command *c, struct archive *a)
         json_array_append_new(letters, json_pack("{ss}", "document", documents_of(c->given)[i]));
     }
     if (failed(overtaken_add(a, given_value(c->given, "directory"), true, report))) {
-        complain(EXIT_DONE, "warning: the letters may be outdated: %s", c->session.why.text);
+        report_warning("the letters may be outdated: %s", c->session.why.text);
     }
     JSON_EACH (one, letters) {
         if (json_object_get(one, "outdated") != NULL) {
-            complain(EXIT_DONE,
-                     "warning: the payments of %s have changed since it was written; write it "
-                     "again with `concordat letter write`, and post that version",
-                     json_get_text_or_null(one, "document"));
+            report_warning("the payments of %s have changed since it was written; write it "
+                           "again with `concordat letter write`, and post that version",
+                           json_get_text_or_null(one, "document"));
         } else if (json_object_get(one, "change") != NULL) {
-            complain(EXIT_DONE,
-                     "warning: the recipient of %s %s; post it with a new statement from "
-                     "`concordat letter write statement`",
-                     json_get_text_or_null(one, "document"),
-                     change_text(json_get_text_or_null(one, "change")));
+            report_warning("the recipient of %s %s; post it with a new statement from "
+                           "`concordat letter write statement`",
+                           json_get_text_or_null(one, "document"),
+                           change_text(json_get_text_or_null(one, "change")));
         }
     }
 }

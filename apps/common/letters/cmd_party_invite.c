@@ -181,7 +181,7 @@ static int open_as_officer(const struct given *g, struct session *s, struct key_
     }
     const err e = invitation_read_expiry(s, expiry);
     if (err_is(e, ERR_DENIED) && given_has(g, "lost")) {
-        complain(EXIT_DONE, "no key was revoked; `concordat key revoke` works on every ledger");
+        report_warning("no key was revoked; `concordat key revoke` works on every ledger");
     }
     return failed(e) ? session_fail(s, e) : EXIT_DONE;
 }
@@ -303,15 +303,15 @@ static err invite_person(struct mailing *m, const struct person *p)
         .party = p->cells[PEOPLE_PARTY], .officer = m->officer, .expiry = m->expiry};
     struct submit_reply *r = NULL;
     if (p->is_role) {
-        complain(EXIT_DONE, "%s:%llu: skipped, a role and not a member: %s", p->at.file,
-                 (unsigned long long)p->at.line, v.party);
+        report_note("%s:%llu: skipped, a role and not a member: %s", p->at.file,
+                    (unsigned long long)p->at.line, v.party);
         return err_ok();
     }
     arena_reset(&s->arena);
     TRY(invitation_ask_keys(s, &v));
     if (v.known) {
-        complain(EXIT_DONE, "%s:%llu: skipped, already registered: %s", p->at.file,
-                 (unsigned long long)p->at.line, v.party);
+        report_note("%s:%llu: skipped, already registered: %s", p->at.file,
+                    (unsigned long long)p->at.line, v.party);
     }
     if (v.known || m->fd < 0) {
         ++*(v.known ? &m->skipped : &m->invited);
@@ -359,9 +359,8 @@ static int invite_all(const struct given *g, const struct people *people)
     e = failed(e) ? e : finish_letters(&m.letters);
     output_free(m.letters.output);
     if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {
-        complain(EXIT_DONE,
-                 "the letters are incomplete; `letter write invitation %s` writes them again",
-                 given_value(g, "out"));
+        report_warning("the letters are incomplete; `letter write invitation %s` writes them again",
+                       given_value(g, "out"));
     }
     if (m.fd >= 0) {
         (void)close(m.fd);

@@ -153,7 +153,7 @@ err output_keep_previous(const char *path, struct bytes content, struct errtext 
     if (rename(path, kept) != 0) {
         return cannot_write(kept, reterr);
     }
-    complain(EXIT_DONE, "an earlier print differs, and is kept as %s", kept);
+    report_warning("an earlier print differs, and is kept as %s", kept);
     return err_ok();
 }
 
@@ -410,10 +410,10 @@ err output_finish(struct document_output *o)
     }
     const char *next = o->paths.pdf != NULL ? volume_path(o, o->volume_count + 1) : "";
     if (access(next, F_OK) == 0) {
-        complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", next);
+        report_warning("%s is left from an earlier run; do not print it again", next);
     }
     if (o->count == 0 && o->paths.html != NULL && access(o->paths.html, F_OK) == 0) {
-        complain(EXIT_DONE, "%s is left from an earlier run; do not print it again", o->paths.html);
+        report_warning("%s is left from an earlier run; do not print it again", o->paths.html);
     }
     if (html_fd >= 0) {
         o->html_fd = -1;
@@ -426,16 +426,15 @@ err output_finish(struct document_output *o)
         note_file(o, o->paths.mail);
     }
     if (o->no_font.count > 0) {
-        complain(EXIT_DONE,
-                 "documents with characters that no installed font has: %zu, the first for %s; "
-                 "install fonts-noto",
-                 o->no_font.count, o->no_font.first);
+        report_warning(
+            "documents with characters that no installed font has: %zu, the first for %s; "
+            "install fonts-noto",
+            o->no_font.count, o->no_font.first);
     }
     if (o->no_email.count > 0) {
-        complain(EXIT_DONE,
-                 "documents without a valid e-mail address: %zu, the first for %s; "
-                 "send their PDF files by post",
-                 o->no_email.count, o->no_email.first);
+        report_warning("documents without a valid e-mail address: %zu, the first for %s; "
+                       "send their PDF files by post",
+                       o->no_email.count, o->no_email.first);
     }
     return err_ok();
 }

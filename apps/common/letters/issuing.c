@@ -183,7 +183,7 @@ static void print_notices(struct issuing *run)
     };
     for (size_t i = 0; i < ISSUING_NOTICES; i++) {
         if (run->notices[i].count > 0) {
-            complain(EXIT_DONE, "%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
+            report_warning("%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
         }
     }
 }
@@ -198,7 +198,7 @@ err issuing_finish(struct issuing *run)
         print_notices(run);
         if (run->request.reissue &&
             run->notices[ISSUING_REISSUED].count + run->notices[ISSUING_REPLACED].count == 0) {
-            complain(EXIT_DONE, "nothing was reissued: the list has no other, complete details");
+            report_note("nothing was reissued: the list has no other, complete details");
         }
         e = archive_seal(&run->archive, deferred ? &unsent : NULL);
     }
@@ -215,10 +215,10 @@ void issuing_done(struct issuing *run)
     /* The next run only reprints these, and would not say that they are new. */
     if (!run->finished && run->issued > 0 && run->archive.as_issuer) {
         print_notices(run);
-        complain(EXIT_DONE,
-                 "documents issued before the failure: %zu; the next run reprints them and issues "
-                 "the rest",
-                 run->issued);
+        report_warning(
+            "documents issued before the failure: %zu; the next run reprints them and issues "
+            "the rest",
+            run->issued);
     }
     dues_free(run->dues);
     archive_done(&run->archive);
@@ -268,8 +268,8 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     }
     const struct errtext cause = *why;
     if (!run->archive.as_issuer) {
-        complain(EXIT_DONE, "%s: the original is not available here; ask %s for it",
-                 plain_text(&run->arena, id->number), run->issuer);
+        report_warning("%s: the original is not available here; ask %s for it",
+                       plain_text(&run->arena, id->number), run->issuer);
     } else if (run->request.writes && ret->entry.state == ARCHIVE_FOREIGN) {
         /* --reissue would mark her first document as a replacement. */
         return err_fail(why, ERR_CONFLICT, "%s", cause.text);
@@ -278,7 +278,7 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
                         "%s. To replace it by a marked version, add --reissue %s %s", cause.text,
                         run->request.selector, id->who);
     } else {
-        complain(EXIT_DONE, "%s", cause.text);
+        report_warning("%s", cause.text);
     }
     return err_ok();
 }

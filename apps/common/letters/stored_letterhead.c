@@ -155,7 +155,7 @@ const struct letterhead *letterhead_load(const struct given *g, const char *own,
     struct letterhead *l = arena_new(a, 1, sizeof *l);
     struct errtext why;
     if (failed(letterhead_read(g, own, a, l, &why)) && !quiet) {
-        complain(EXIT_DONE, "warning: %s", why.text);
+        report_warning("%s", why.text);
     }
     return l;
 }

@@ -42,14 +42,14 @@ static void warn_of_groups(const struct list_import *m)
             continue;
         }
         if (m->options.batch == NULL) {
-            complain(EXIT_DONE,
-                     "%s:%llu: this row and others form one event. Without --batch LABEL, a later "
-                     "import sends them all again if one is changed, added or deleted",
-                     m->path, (unsigned long long)row->at.line);
+            report_warning(
+                "%s:%llu: this row and others form one event. Without --batch LABEL, a later "
+                "import sends them all again if one is changed, added or deleted",
+                m->path, (unsigned long long)row->at.line);
         }
         if (m->options.split && m->rejected > 0) {
-            complain(EXIT_DONE, "only some parts are rejected. Correct their rows in place: to "
-                                "add, delete or move a row changes the other parts too");
+            report_warning("only some parts are rejected. Correct their rows in place: to "
+                           "add, delete or move a row changes the other parts too");
         }
         return;
     }

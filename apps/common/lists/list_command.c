@@ -51,8 +51,8 @@ err list_command_send(struct list_command *c)
         return err_ok();
     }
     if (given_has(g, "out") && !m->by_state && !g->json) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "only the values were checked; the contract can still reject a signed row");
+        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                     "only the values were checked; the contract can still reject a signed row");
     }
     if (!given_has(g, "dry-run") || given_has(g, "out")) {
         TRY(list_import_submit(m));
@@ -74,20 +74,20 @@ static void print_skipped(const struct list_import *m)
         show_time(row->recorded_ns, time);
         const bool dated = !m->by_state && row->recorded_ns != 0;
         const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
-        complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
-                 dated ? "recorded on " : undated, dated ? time : "",
-                 strlen(args) <= SHOWN_ARGS_BYTES_MAX ? args : "the event that begins here");
+        report_note("%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
+                    dated ? "recorded on " : undated, dated ? time : "",
+                    strlen(args) <= SHOWN_ARGS_BYTES_MAX ? args : "the event that begins here");
     }
     if (m->there > 0 && !m->by_state) {
-        complain(EXIT_DONE,
-                 "skipped rows are on the ledger, and need nothing more. A new --batch LABEL would "
-                 "record every row of the file a second time: use it only for a file with just "
-                 "those rows that are new payments, or that restore an earlier value");
+        report_note(
+            "skipped rows are on the ledger, and need nothing more. A new --batch LABEL would "
+            "record every row of the file a second time: use it only for a file with just "
+            "those rows that are new payments, or that restore an earlier value");
     }
     if (m->there > 0 && m->there < m->row_count && !m->by_state && m->options.batch == NULL) {
-        complain(EXIT_DONE, "warning: a row that was changed since its import is a new event, and "
-                            "does not undo the first. With --batch LABEL on every import, a "
-                            "corrected file is refused");
+        report_warning("a row that was changed since its import is a new event, and "
+                       "does not undo the first. With --batch LABEL on every import, a "
+                       "corrected file is refused");
     }
 }
 

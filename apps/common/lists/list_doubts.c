@@ -58,9 +58,9 @@ static void check_listed(struct list_import *m, const struct people *people, siz
         }
     }
     if (unlisted.count > 0) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "not in your people list, and perhaps mistyped: %s",
-                    name_list_text(&unlisted, &m->arena));
+        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                     "not in your people list, and perhaps mistyped: %s",
+                     name_list_text(&unlisted, &m->arena));
     }
     *doubts += unlisted.count;
 }
@@ -85,9 +85,9 @@ static void compare_ids(struct references *r, const struct import_row *row, cons
     if (row != NULL && strcmp(id_of(row), other) != 0) {
         struct list_import *m = r->import;
         const char *both = arena_printf(&m->arena, "%s, %s", id_of(row), other);
-        find_notice(&m->findings, &row->at, bytes_text(both),
-                    "these bills would have the same payment reference, so that their payments "
-                    "are not booked automatically; choose another id");
+        find_warning(&m->findings, &row->at, bytes_text(both),
+                     "these bills would have the same payment reference, so that their payments "
+                     "are not booked automatically; choose another id");
         ++*r->doubts;
     }
 }

@@ -335,10 +335,10 @@ static void hint_at_party_names(struct list_import *m, const struct import_row *
             json_object_getn(row->args, (const char *)argument->name.data, argument->name.size));
         if (bytes_equal(argument->type, bytes_text("party")) && value != NULL && value[0] != '\0' &&
             value[strspn(value, "0123456789")] == '\0') {
-            find_notice(&m->findings, &row->at, bytes_text(value),
-                        "if this is a member number, write the party's full name, such as %s.m1 "
-                        "for member 1",
-                        m->law->name);
+            find_warning(&m->findings, &row->at, bytes_text(value),
+                         "if this is a member number, write the party's full name, such as %s.m1 "
+                         "for member 1",
+                         m->law->name);
         }
     }
 }

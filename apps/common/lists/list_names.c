@@ -73,10 +73,10 @@ static err check_batch(struct list_import *m, struct batch *b)
         if (bytes_equal(b->names[i], r->taken[next])) {
             const char *name = arena_text(&m->arena, r->taken[next++]);
             if (is_only_registered(r, b->names[i])) {
-                complain(EXIT_DONE,
-                         "%s:%llu: your institution has already registered %s; that party will "
-                         "read this member's data",
-                         m->path, (unsigned long long)b->lines[i], name);
+                report_warning(
+                    "%s:%llu: your institution has already registered %s; that party will "
+                    "read this member's data",
+                    m->path, (unsigned long long)b->lines[i], name);
                 continue;
             }
             json_array_append_new(m->taken, json_string(name));
@@ -127,8 +127,8 @@ err list_import_check_names(struct list_import *m)
     json_auto_t *parties = list_import_new_parties(m);
     err e = list_import_check_parties(m, parties);
     if (err_is(e, ERR_DENIED) && m->facts->anyone) {
-        complain(EXIT_DONE, "warning: this profile cannot check whether these names are in use "
-                            "elsewhere; make sure that they are the right people");
+        report_warning("this profile cannot check whether these names are in use "
+                       "elsewhere; make sure that they are the right people");
         e = err_ok();
     } else if (err_is(e, ERR_DENIED)) {
         e = err_wrapf(&m->session->why, e,

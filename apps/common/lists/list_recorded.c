@@ -224,10 +224,9 @@ static err find_rows_of_predecessors(struct list_import *m, struct bytes owner)
                         "has imported would then be recorded twice)",
                         name, history.pruned ? ", or they were pruned" : "");
     }
-    complain(EXIT_DONE,
-             "warning: some earlier requests are erased, pruned or unreadable, so rows that %s "
-             "has imported may be recorded again",
-             name);
+    report_warning("some earlier requests are erased, pruned or unreadable, so rows that %s "
+                   "has imported may be recorded again",
+                   name);
     return err_ok();
 }
 
@@ -248,9 +247,9 @@ err list_import_find_recorded(struct list_import *m)
         TRY(find_rows_of_predecessors(m, owner));
     }
     if (m->there == 0 && m->options.check && m->options.batch == NULL) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "erased values can be guessed from request IDs; for personal data, give the "
-                    "same random, secret --batch in every run");
+        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                     "erased values can be guessed from request IDs; for personal data, give the "
+                     "same random, secret --batch in every run");
     }
     return err_ok();
 }

@@ -59,10 +59,11 @@ static void report(struct list_import *m, struct import_row *kept,
                    const struct import_row *replaced, const char *table)
 {
     kept->replaces = true;
-    find_notice(&m->findings, &kept->at, bytes_of(NULL, 0),
-                "line %llu replaces line %llu, as both write the same row of the table %s; if both "
-                "should count, merge them or make them differ, for example in their text",
-                (unsigned long long)kept->at.line, (unsigned long long)replaced->at.line, table);
+    find_warning(
+        &m->findings, &kept->at, bytes_of(NULL, 0),
+        "line %llu replaces line %llu, as both write the same row of the table %s; if both "
+        "should count, merge them or make them differ, for example in their text",
+        (unsigned long long)kept->at.line, (unsigned long long)replaced->at.line, table);
 }
 
 /* `writers` maps written keys to the last row that wrote them. */
@@ -71,9 +72,9 @@ static err check_row(struct list_import *m, struct map *writers, struct import_r
 {
     if (row->repeats && changes_nothing(effects)) {
         row->replaces = true;
-        find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                    "this row equals an earlier one and changes nothing; if both should count, "
-                    "merge them or make them differ, for example in their text");
+        find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
+                     "this row equals an earlier one and changes nothing; if both should count, "
+                     "merge them or make them differ, for example in their text");
         return err_ok();
     }
     json_auto_t *keys = written_keys(effects);
@@ -123,14 +124,14 @@ void list_import_report_replaced(struct list_import *m)
         return;
     }
     if (failed(find_replaced(m))) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "rows that replace each other may go unreported, as a dry run failed: %s",
-                    m->session->why.text);
+        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                     "rows that replace each other may go unreported, as a dry run failed: %s",
+                     m->session->why.text);
     }
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         if (row->repeats && !row->replaces) {
-            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                        "this row equals an earlier one and is a separate event");
+            find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
+                         "this row equals an earlier one and is a separate event");
         }
     }
 }

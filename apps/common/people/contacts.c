@@ -47,9 +47,9 @@ void contacts_check_numbers(const struct people *p, struct findings *f)
         const struct person *person = &p->list[i];
         for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
             if (is_rounded(person, c)) {
-                find_notice(f, &person->at, bytes_text(person->cells[c]),
-                            "a spreadsheet has rounded this identifier; format its column as text "
-                            "and enter it again");
+                find_warning(f, &person->at, bytes_text(person->cells[c]),
+                             "a spreadsheet has rounded this identifier; format its column as text "
+                             "and enter it again");
             }
         }
     }

@@ -154,16 +154,16 @@ void people_parts_join(const struct people_parts *parts, const struct row *row, 
         unused = part[PART_COMPANY];
     }
     if (unused[0] != '\0') {
-        find_notice(f, &to->at, bytes_text(unused),
-                    "the row has two names, and this one is not used; keep only the name that "
-                    "belongs on bills and bank files");
+        find_warning(f, &to->at, bytes_text(unused),
+                     "the row has two names, and this one is not used; keep only the name that "
+                     "belongs on bills and bank files");
     }
     to->cells[PEOPLE_NAME] = name;
     if (parts->number_guessed && (has_other_number(to->cells[PEOPLE_STREET], part[PART_NUMBER]) ||
                                   has_other_number(to->cells[PEOPLE_ADDRESS], part[PART_NUMBER]))) {
-        find_notice(f, &to->at, bytes_text(part[PART_NUMBER]),
-                    "this number is not used, as the street has one; if it is the house number, "
-                    "name its column 'House number'");
+        find_warning(f, &to->at, bytes_text(part[PART_NUMBER]),
+                     "this number is not used, as the street has one; if it is the house number, "
+                     "name its column 'House number'");
         part[PART_NUMBER] = "";
     }
     join_address(a, parts->french, part, to->cells);

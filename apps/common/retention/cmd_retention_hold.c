@@ -176,11 +176,10 @@ static err warn_if_uncovered(void *ctx, struct law *law)
     }
     json_array_append_new(h->unprotected, json_string(law->name));
     TRY(upgrade_command(law, h->holds.name, repair));
-    complain(EXIT_DONE,
-             "warning: a version of %s does not read %s. `retention run` keeps her rows there, but "
-             "a forget_ event that is sent by hand deletes them, and a higher floor ends her "
-             "corrections. To fix that, replace it from its first day with %s",
-             law->name, h->holds.name, repair);
+    report_warning("a version of %s does not read %s. `retention run` keeps her rows there, but "
+                   "a forget_ event that is sent by hand deletes them, and a higher floor ends her "
+                   "corrections. To fix that, replace it from its first day with %s",
+                   law->name, h->holds.name, repair);
     return err_ok();
 }
 
@@ -215,9 +214,8 @@ static err place_in_contract(void *ctx, struct law *law)
         return e;
     }
     json_array_append_new(h->unprotected, json_string(law->name));
-    complain(EXIT_DONE,
-             "warning: her rows in %s are not kept until one of its custodians holds her: %s",
-             law->name, h->session.why.text);
+    report_warning("her rows in %s are not kept until one of its custodians holds her: %s",
+                   law->name, h->session.why.text);
     return err_ok();
 }
 
@@ -226,10 +224,10 @@ static err place_in_contract(void *ctx, struct law *law)
 static void report(const struct holding *h)
 {
     if (!h->holds.found) {
-        complain(EXIT_DONE,
-                 "this ledger has no register of holds, so %s can read these holds%s. The "
-                 "first `retention run` after the upgrade copies them into the register",
-                 h->who, given_has(h->given, "grounds") ? ", and --grounds is not stored" : "");
+        report_warning("this ledger has no register of holds, so %s can read these holds%s. The "
+                       "first `retention run` after the upgrade copies them into the register",
+                       h->who,
+                       given_has(h->given, "grounds") ? ", and --grounds is not stored" : "");
     }
     if (h->given->json) {
         show_json_line(json_pack("{ss sO sO}", "who", h->who, "placed", h->placed, "unprotected",

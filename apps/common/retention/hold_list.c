@@ -122,13 +122,11 @@ void hold_warn_of_pruning(struct session *s)
     json_auto_t *holds = json_array();
     arena_init(&s->arena, SESSION_ARENA);
     if (failed(hold_list_all(s, NULL, holds))) {
-        complain(EXIT_DONE, "warning: cannot tell whether this profile has legal holds: %s",
-                 s->why.text);
+        report_warning("cannot tell whether this profile has legal holds: %s", s->why.text);
     } else if (json_array_size(holds) > 0) {
-        complain(EXIT_DONE,
-                 "warning: this profile has legal holds (`concordat retention holds`), and a "
-                 "pruning deletes those people's history too; first save it with `concordat "
-                 "ledger watch --party NAME --json`, or vote no");
+        report_warning("this profile has legal holds (`concordat retention holds`), and a "
+                       "pruning deletes those people's history too; first save it with `concordat "
+                       "ledger watch --party NAME --json`, or vote no");
     }
     arena_done(&s->arena);
     s->arena = saved_arena;

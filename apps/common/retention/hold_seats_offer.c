@@ -40,10 +40,9 @@ static err write_version(struct offer *o, const struct template_source *source, 
     TRY(template_check_overwrite(o->given, policy, source->policy, a, why));
     TRY(keyfile_write_public(policy, source->policy, why));
     TRY(keyfile_write_public(rules, source->text, why));
-    complain(EXIT_DONE,
-             "%s gives its parties their roles in %s. Propose it too: concordat proposal new "
-             "contract %s",
-             rules, source->name, rules);
+    report_warning("%s gives its parties their roles in %s. Propose it too: concordat proposal new "
+                   "contract %s",
+                   rules, source->name, rules);
     return err_ok();
 }
 
@@ -77,7 +76,7 @@ static err offer_seats(struct offer *o, const char *hold_register)
         hold_seats_plan(version_list_find(&deployed, bytes_text(hold_register)),
                         (struct hold_seats_wanted){deciders, owners}, &o->in, warnings, &plan);
     for (size_t i = 0; i < json_array_size(warnings); i++) {
-        complain(EXIT_DONE, "warning: %s", json_string_value(json_array_get(warnings, i)));
+        report_warning("%s", json_string_value(json_array_get(warnings, i)));
     }
     TRY(e);
     return write_versions(o, plan);
@@ -86,10 +85,10 @@ static err offer_seats(struct offer *o, const char *hold_register)
 static err offer_or_warn(struct offer *o, const struct hold_register *r)
 {
     if (!retention_reads(o->contract, r->name)) {
-        complain(EXIT_DONE,
-                 "warning: %s does not read %s, so legal holds will not count in it, and "
-                 "`retention run` will wait; add `uses: {registry.holds: %s}` to its settings",
-                 o->path, r->name, r->name);
+        report_warning(
+            "%s does not read %s, so legal holds will not count in it, and "
+            "`retention run` will wait; add `uses: {registry.holds: %s}` to its settings",
+            o->path, r->name, r->name);
         return err_ok();
     }
     const err e = offer_seats(o, r->name);
@@ -109,7 +108,6 @@ void hold_seats_offer(const struct given *g, struct session *s,
     e = failed(e) || !r.found ? e : offer_or_warn(&offer, &r);
     hold_register_done(&r);
     if (failed(e)) {
-        complain(EXIT_DONE, "warning: check its parties' roles in the register of holds: %s",
-                 s->why.text);
+        report_warning("check its parties' roles in the register of holds: %s", s->why.text);
     }
 }

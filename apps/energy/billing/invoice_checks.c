@@ -90,9 +90,9 @@ static void print_missing(enum bill_mention mention, const char *parties)
         [BILL_BUYER_NAME] = "column 'name'; after an erasure, store the list with --readmit",
         [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
         [BILL_BUYER_VAT] = "column 'vat'"};
-    complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",
-             bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention), REMEDIES[mention],
-             parties);
+    report_warning("missing for a lawful invoice: %s (%s): %s",
+                   bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention),
+                   REMEDIES[mention], parties);
 }
 
 static void report(struct checks *c, uint32_t problem, struct invoice_problems *found)
@@ -104,17 +104,14 @@ static void report(struct checks *c, uint32_t problem, struct invoice_problems *
     if (problem < BILL_MENTIONS) {
         print_missing((enum bill_mention)problem, names);
     } else if (problem == WRONG_SUM) {
-        complain(EXIT_DONE, "%s: %s", names,
-                 locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
+        report_warning("%s: %s", names,
+                       locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
     } else if (problem == NO_COUNTRY) {
-        complain(EXIT_DONE, "no e-invoice without a code such as AT in the column 'country': %s",
-                 names);
+        report_warning("no e-invoice without a code such as AT in the column 'country': %s", names);
     } else if (problem == BAD_IBAN) {
-        complain(EXIT_DONE, "payment instructions need a valid IBAN in the column 'iban': %s",
-                 names);
+        report_warning("payment instructions need a valid IBAN in the column 'iban': %s", names);
     } else {
-        complain(EXIT_DONE, "direct debits need a valid identifier in the column 'creditor': %s",
-                 names);
+        report_warning("direct debits need a valid identifier in the column 'creditor': %s", names);
     }
 }
 
@@ -180,8 +177,8 @@ void invoice_checks_report_gaps(const struct invoice *all, size_t count)
         arena_reset(&c.scratch);
     }
     for (struct remedy *r = remedies; r != NULL; r = r->next) {
-        complain(EXIT_DONE, "a platform would reject the e-invoice: %s: %s", r->text,
-                 name_list_text(&r->parties.names, &c.names));
+        report_warning("a platform would reject the e-invoice: %s: %s", r->text,
+                       name_list_text(&r->parties.names, &c.names));
         map_done(&r->parties.seen);
     }
     checks_done(&c);
@@ -230,21 +227,21 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
         arena_reset(&c.scratch);
     }
     if (c.mixed_notes.names.count > 0) {
-        complain(EXIT_DONE,
-                 "a sentence in the column 'note' has a VAT exemption and other details, and is "
-                 "left out where the exemption does not apply; put a semicolon between them: %s",
-                 name_list_text(&c.mixed_notes.names, &c.names));
+        report_warning(
+            "a sentence in the column 'note' has a VAT exemption and other details, and is "
+            "left out where the exemption does not apply; put a semicolon between them: %s",
+            name_list_text(&c.mixed_notes.names, &c.names));
     }
     found.lost_number = c.lost_numbers.names.count > 0;
     if (found.lost_number) {
-        complain(EXIT_DONE,
-                 "a number that a spreadsheet has rounded, such as a SIRET, is left out; format "
-                 "its column as text and enter it again: %s",
-                 name_list_text(&c.lost_numbers.names, &c.names));
+        report_warning(
+            "a number that a spreadsheet has rounded, such as a SIRET, is left out; format "
+            "its column as text and enter it again: %s",
+            name_list_text(&c.lost_numbers.names, &c.names));
     }
     if (nameless) {
-        complain(EXIT_DONE, "missing for a lawful invoice: names and addresses: store the people "
-                            "list with `concordat directory store`");
+        report_warning("missing for a lawful invoice: names and addresses: store the people "
+                       "list with `concordat directory store`");
     }
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         if (c.with[problem].names.count > 0) {

@@ -246,7 +246,7 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
     if ((to_send && (found.draft || found.wrong || found.incomplete)) ||
         (options->strict && found.lost_number) || (options->xml != NULL && found.no_country)) {
         if (found.draft) {
-            complain(EXIT_DONE, "drafts cannot be sent: close the period first");
+            report_warning("drafts cannot be sent: close the period first");
         }
         return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
     }

@@ -70,9 +70,8 @@ void reading_issues_print(const json_t *all)
         }
         SCOPED(buf) ranges = buf_empty(RANGES_BYTES_MAX);
         print_ranges(one, &ranges);
-        complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %.*s",
-                 json_get_text_or_null(one, "party"), json_get_text_or_null(one, "meter"),
-                 TEXTS[issue], (long long)days, days == 1 ? "" : "s", (int)ranges.size,
-                 (const char *)ranges.data);
+        report_warning("%s, meter %s: %s on %lld day%s, %.*s", json_get_text_or_null(one, "party"),
+                       json_get_text_or_null(one, "meter"), TEXTS[issue], (long long)days,
+                       days == 1 ? "" : "s", (int)ranges.size, (const char *)ranges.data);
     }
 }

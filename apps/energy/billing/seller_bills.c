@@ -321,8 +321,7 @@ static bool report_notice(const struct output *o, enum notice notice)
         }
     }
     if (parties.count > 0) {
-        complain(EXIT_DONE, "%s: %s", name_list_text(&parties, o->arena),
-                 NOTICE_TEXTS[notice].text);
+        report_warning("%s: %s", name_list_text(&parties, o->arena), NOTICE_TEXTS[notice].text);
     }
     return parties.count > 0;
 }

@@ -175,10 +175,9 @@ static err check_period(struct law *law, struct seller_period period)
     if (is_stale) {
         struct arena *a = &law->session->arena;
         const char *text = seller_period_text(a, period);
-        complain(EXIT_DONE,
-                 "warning: %s has changed since it was billed, and balances lack the difference; "
-                 "close it again with `concordat community close %s %s`",
-                 text, law->name, text);
+        report_warning("%s has changed since it was billed, and balances lack the difference; "
+                       "close it again with `concordat community close %s %s`",
+                       text, law->name, text);
     }
     return err_ok();
 }
@@ -208,7 +207,7 @@ void stale_periods_warn(struct law *law, const struct seller_period *shown)
     }
     const err e = check_periods(&s);
     if (failed(e) && !session_is_hidden(law->session, e)) {
-        complain(EXIT_DONE, "warning: cannot check whether the billed periods are up to date: %s",
-                 law->session->why.text);
+        report_warning("cannot check whether the billed periods are up to date: %s",
+                       law->session->why.text);
     }
 }

@@ -68,8 +68,7 @@ void billed_months_print(const struct law *law, const json_t *changes)
         return;
     }
     if (failed(read_billed(law, &billed))) {
-        complain(EXIT_DONE, "warning: cannot read which months are billed: %s",
-                 law->session->why.text);
+        report_warning("cannot read which months are billed: %s", law->session->why.text);
     } else if (billed.count == 1) {
         printf("%s is billed, and may have to be closed again.\n", billed.first);
     } else if (billed.count > 1) {

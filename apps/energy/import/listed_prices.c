@@ -68,10 +68,11 @@ static err check_schedule(const struct dated_meter *meter, const struct dated_ki
     }
     json_decref(months);
     if (!is_known) {
-        find_notice(&m->findings, &meter->at, bytes_of(NULL, 0),
-                    "the schedule '%s' has no prices yet, and its days cannot be billed without "
-                    "them; check its name, or import them with `concordat community import prices`",
-                    name);
+        find_warning(
+            &m->findings, &meter->at, bytes_of(NULL, 0),
+            "the schedule '%s' has no prices yet, and its days cannot be billed without "
+            "them; check its name, or import them with `concordat community import prices`",
+            name);
     }
     return err_ok();
 }
@@ -84,9 +85,9 @@ static err check_consumer(const struct dated_meter *meter, const struct dated_ki
     }
     if (json_equal(json_object_get(before, "consumer_price"),
                    json_object_get(meter->cells, "consumer_price"))) {
-        find_notice(&meter->trial->import->findings, &meter->at, bytes_text(meter->meter),
-                    "this price is also recorded before that day; if that is wrong, first import "
-                    "the earlier price with its own day");
+        find_warning(&meter->trial->import->findings, &meter->at, bytes_text(meter->meter),
+                     "this price is also recorded before that day; if that is wrong, first import "
+                     "the earlier price with its own day");
     }
     json_decref(before);
     return check_schedule(meter, kind);
@@ -136,9 +137,9 @@ static err normalize(const struct dated_meter *meter, int32_t day, json_t *value
     }
     if (by_time && json_object_del(value, "consumer_price") == 0 && day != CIVIL_DAY_MAX &&
         json_object_get(meter->cells, "schedule") == NULL) {
-        find_notice(&m->findings, NULL, bytes_text(meter->meter),
-                    "these meters follow a schedule, so their consumer price is NOT applied; to "
-                    "end the schedule, add an empty column 'Schedule'");
+        find_warning(&m->findings, NULL, bytes_text(meter->meter),
+                     "these meters follow a schedule, so their consumer price is NOT applied; to "
+                     "end the schedule, add an empty column 'Schedule'");
     }
     return err_ok();
 }
@@ -217,8 +218,8 @@ err listed_prices_plan(struct member_trial *t, json_t *changes)
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
         if (json_get_text_or_null(row->args, "price") != NULL &&
             json_get_text_or_null(row->extra, "consumer_price") != NULL) {
-            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                        "this row has a producer's price, so its consumer price is not used");
+            find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
+                         "this row has a producer's price, so its consumer price is not used");
         }
     }
     TRY(dated_values_plan(t, &CONSUMERS, NULL, changes));

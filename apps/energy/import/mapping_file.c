@@ -237,15 +237,15 @@ static void print_proposal(struct mapping_file *f, const struct mapping_proposal
             text = arena_printf(&f->arena, "%s%s'", text, rest);
         }
     }
-    complain(EXIT_DONE, "proposed mapping:%s", text);
+    report_progress("proposed mapping:%s", text);
 }
 
 static void offer_proposal(struct mapping_file *f, const struct mapping_proposal *p)
 {
     if (!f->given.json) {
         print_proposal(f, p);
-        complain(EXIT_DONE, "confirm it with --print --save-mapping FILE, or correct these options "
-                            "and add them; from then on, give --mapping FILE");
+        report_note("confirm it with --print --save-mapping FILE, or correct these options "
+                    "and add them; from then on, give --mapping FILE");
         return;
     }
     json_t *headings = json_array();
@@ -312,6 +312,6 @@ bool mapping_file_read_meter(struct mapping_file *f, struct meter_options *o, st
         complain(EXIT_USAGE, "%s", why.text);
         return false;
     }
-    complain(EXIT_DONE, "columns and answers are saved; next time, give --mapping %s", path);
+    report_note("columns and answers are saved; next time, give --mapping %s", path);
     return true;
 }

@@ -192,9 +192,9 @@ static void add_days(struct comparison *c, struct held_meter *meter, const struc
 static void report_consumer_with_price(struct comparison *c, const struct place *at,
                                        const char *meter)
 {
-    find_notice(&c->import->findings, at, bytes_text(meter),
-                "this meter is recorded as consuming, but a price makes it a producer's; what a "
-                "consumer pays goes in a column 'Consumer price'");
+    find_warning(&c->import->findings, at, bytes_text(meter),
+                 "this meter is recorded as consuming, but a price makes it a producer's; what a "
+                 "consumer pays goes in a column 'Consumer price'");
 }
 
 static bool is_recorded(const void *ctx, const char *name)
@@ -276,9 +276,9 @@ static err read_row(struct comparison *c, struct import_row *row)
 
 static void report_missing(struct comparison *c, const struct held_meter *meter)
 {
-    find_notice(&c->import->findings, NULL, bytes_text(meter->name),
-                "the list lacks these recorded meters, or one of their spans, and they are still "
-                "billed; add rows with their last days, or cancel them with --remove-missing");
+    find_warning(&c->import->findings, NULL, bytes_text(meter->name),
+                 "the list lacks these recorded meters, or one of their spans, and they are still "
+                 "billed; add rows with their last days, or cancel them with --remove-missing");
     findings_suggest(&c->import->findings, "remove-missing", NULL);
 }
 
@@ -297,9 +297,9 @@ static bool reverses_departure(const struct held_meter *meter)
 static void change_listed(struct comparison *c, struct held_meter *meter)
 {
     if (!c->request->remove_missing && reverses_departure(meter)) {
-        find_notice(&c->import->findings, &meter->at, bytes_text(meter->name),
-                    "the list lacks this meter's recorded last day, so its days stay as they are; "
-                    "enter that day, or cancel it with --remove-missing");
+        find_warning(&c->import->findings, &meter->at, bytes_text(meter->name),
+                     "the list lacks this meter's recorded last day, so its days stay as they are; "
+                     "enter that day, or cancel it with --remove-missing");
         findings_suggest(&c->import->findings, "remove-missing", NULL);
         return;
     }
@@ -391,7 +391,7 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
     meter->number = rival == NULL ? NULL : rival->number;
     if (map_get(&c->listed_owners, bytes_text(meter->owner)) == NULL) {
         if (rival != NULL) {
-            find_notice(
+            find_warning(
                 f, &rival->at, bytes_text(rival->number),
                 "%s and %s have the same meter on the same days; correct the first and last "
                 "days, and import the member list",
@@ -422,11 +422,11 @@ static void check_lost_prices(struct comparison *c, const struct held_meter *old
         for (size_t i = 0; i < meter->after.count; i++) {
             if (spans_overlap(old->before, meter->after.items[i]) &&
                 !spans_overlap(old->after, meter->after.items[i])) {
-                find_notice(&c->import->findings, &meter->at, bytes_of(NULL, 0),
-                            "the meter that this row replaces had these prices: %s. They are not "
-                            "taken over; before you close, import the list once for each of them, "
-                            "oldest first, with its day in 'Price since'",
-                            old->prices);
+                find_warning(&c->import->findings, &meter->at, bytes_of(NULL, 0),
+                             "the meter that this row replaces had these prices: %s. They are not "
+                             "taken over; before you close, import the list once for each of them, "
+                             "oldest first, with its day in 'Price since'",
+                             old->prices);
                 break;
             }
         }

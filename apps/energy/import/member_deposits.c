@@ -49,10 +49,10 @@ static err report_returning(struct member_trial *t, const json_t *refunds, json_
     {
         const json_t *refund = json_object_get(refunds, who);
         if (json_object_get(before, who) == NULL) {
-            find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                        "the deposit of %s, %s, was credited to her on %s, when she had no meter; "
-                        "if she must still hold it, enter it again before the next bank file",
-                        who, json_get_text(refund, "amount"), json_get_text(refund, "day"));
+            find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                         "the deposit of %s, %s, was credited to her on %s, when she had no meter; "
+                         "if she must still hold it, enter it again before the next bank file",
+                         who, json_get_text(refund, "amount"), json_get_text(refund, "day"));
         }
     }
     return err_ok();

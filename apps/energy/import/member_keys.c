@@ -138,9 +138,9 @@ static bool read_row(struct keying *k, const struct import_row *row)
     json_object_set(k->numbers, part.meter, json_object_get(row->extra, "number"));
     if (json_object_get(row->args, "price") != NULL) {
         if (has_part) {
-            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                        "a key divides among consuming meters, so a producer's share or rank is "
-                        "not used");
+            find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
+                         "a key divides among consuming meters, so a producer's share or rank is "
+                         "not used");
         }
         return false;
     }
@@ -166,9 +166,9 @@ static void read_rows(struct keying *k)
                    "this share or rank has no day, unlike others; fill in 'Key since' in every row "
                    "that has one, or give --arg key_since=YYYY-MM-DD");
     } else if (undated != NULL) {
-        find_notice(&m->findings, &undated->at, bytes_of(NULL, 0),
-                    "a key is NOT applied without its first day; fill in 'Key "
-                    "since', or give --arg key_since=YYYY-MM-DD");
+        find_warning(&m->findings, &undated->at, bytes_of(NULL, 0),
+                     "a key is NOT applied without its first day; fill in 'Key "
+                     "since', or give --arg key_since=YYYY-MM-DD");
     }
 }
 
@@ -397,11 +397,11 @@ static err plan_day(struct keying *k, int32_t day, size_t count, int32_t *ret_ne
         e = send_key(k, last->at, day, &wanted);
         describe(k, day, &old, &wanted);
     } else if (is_whole && old.since != NO_DAY && old.since < day && last->since == day) {
-        find_notice(&k->import->findings, &last->at, bytes_of(NULL, 0),
-                    "the key of %s is already recorded from %s; if that day is wrong, give "
-                    "--withdraw-key %s",
-                    day_to_text(&k->import->arena, day), day_to_text(&k->import->arena, old.since),
-                    day_to_text(&k->import->arena, old.since));
+        find_warning(&k->import->findings, &last->at, bytes_of(NULL, 0),
+                     "the key of %s is already recorded from %s; if that day is wrong, give "
+                     "--withdraw-key %s",
+                     day_to_text(&k->import->arena, day), day_to_text(&k->import->arena, old.since),
+                     day_to_text(&k->import->arena, old.since));
     }
     json_decref(old.parts);
     json_decref(wanted.parts);
@@ -445,8 +445,8 @@ static err withdraw(struct keying *k, const char *text)
     TRY(read_key(k, day, &key, &next));
     json_decref(key.parts);
     if (key.since != day) {
-        find_notice(&m->findings, NULL, bytes_text(text),
-                    "--withdraw-key: no key begins on these days");
+        find_warning(&m->findings, NULL, bytes_text(text),
+                     "--withdraw-key: no key begins on these days");
         return err_ok();
     }
     describe_field(k, m->law->name, "key", day, (json_t *[]){day_to_json(day), NULL});
@@ -467,18 +467,18 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
         has_ranks |= has_rank;
         if (!has_rank && millionths_of(part) == 0 &&
             takes_part_from(k, member_row_key(point), day) < next) {
-            find_notice(&m->findings, NULL, bytes_text(member_row_key(point)),
-                        "these meters get NO energy under the key of %s; give them a share or a "
-                        "rank",
-                        day_to_text(&k->import->arena, key->since));
+            find_warning(&m->findings, NULL, bytes_text(member_row_key(point)),
+                         "these meters get NO energy under the key of %s; give them a share or a "
+                         "rank",
+                         day_to_text(&k->import->arena, key->since));
         }
     }
     if (!has_ranks && total_of(key) < WHOLE_MILLIONTHS) {
-        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
-                    "the shares of the key of %s add up to only %s; what its rounds leave is "
-                    "surplus, unless meters have a rank",
-                    day_to_text(&k->import->arena, key->since),
-                    member_list_percentage_text(m, total_of(key)));
+        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
+                     "the shares of the key of %s add up to only %s; what its rounds leave is "
+                     "surplus, unless meters have a rank",
+                     day_to_text(&k->import->arena, key->since),
+                     member_list_percentage_text(m, total_of(key)));
     }
 }
 

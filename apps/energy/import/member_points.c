@@ -54,9 +54,9 @@ static void check_repeated(struct meters *m, struct row *row, const struct meter
         find_fault(l->findings, LIST_AT(l, row), price,
                    "an earlier row of this member has a different value");
     } else if (earlier != NULL && !repeated) {
-        find_notice(l->findings, LIST_AT(l, row), bytes_text(k->id),
-                    "a member's second meter in one direction counts as a replacement; if both "
-                    "are in use, number the rows separately, as 17a and 17b");
+        find_warning(l->findings, LIST_AT(l, row), bytes_text(k->id),
+                     "a member's second meter in one direction counts as a replacement; if both "
+                     "are in use, number the rows separately, as 17a and 17b");
     }
 }
 
@@ -67,9 +67,9 @@ static void check_first_day(struct meters *m, struct row *row, const char *party
     const struct bytes day = list_text(row, m->columns.since);
     if (earlier != NULL && m->columns.last_day == NO_COLUMN &&
         !bytes_equal(list_text(earlier, m->columns.since), day)) {
-        find_notice(m->list.findings, LIST_AT(&m->list, row), day,
-                    "a member's meters share one first day; for a meter that joins later, use a "
-                    "number of its own, such as 17b");
+        find_warning(m->list.findings, LIST_AT(&m->list, row), day,
+                     "a member's meters share one first day; for a meter that joins later, use a "
+                     "number of its own, such as 17b");
     }
 }
 
@@ -99,8 +99,8 @@ static void check_prm(struct meters *m, const struct row *row, struct bytes id)
     char heading[HEADING_MAX];
     words_fold(list_text(&m->list.header, m->columns.meter), heading);
     if ((words_have(heading, "prm") || words_have(heading, "pdl")) && meter_number_misses_prm(id)) {
-        find_notice(m->list.findings, LIST_AT(&m->list, row), id,
-                    "a PRM has 14 digits; check this number, and format the column as text");
+        find_warning(m->list.findings, LIST_AT(&m->list, row), id,
+                     "a PRM has 14 digits; check this number, and format the column as text");
     }
 }
 

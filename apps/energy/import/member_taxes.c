@@ -221,9 +221,9 @@ static void check_tax_day(struct list_import *m, const struct import_row *row,
     if (json_get_text_or_null(row->extra, "tax_since") == NULL &&
         rules_day_parse(session_text(listed), &day) && day < today &&
         changes_only_tax_after(changes, member_list_party(m, row, "meter"), listed)) {
-        find_notice(&m->findings, &row->at, bytes_text(listed),
-                    "'Price since' does not date a tax, so earlier months keep theirs; to correct "
-                    "them, enter this day in 'Tax since'");
+        find_warning(&m->findings, &row->at, bytes_text(listed),
+                     "'Price since' does not date a tax, so earlier months keep theirs; to correct "
+                     "them, enter this day in 'Tax since'");
     }
 }
 
@@ -245,22 +245,22 @@ static err check_rate(struct member_trial *t, const struct import_row *row, cons
     const bool has_reason = json_get_text_or_null(latest, "vat_exemption") != NULL;
     json_decref(latest);
     if (millionths > 0 && millionths < ONE_PERCENT) {
-        find_notice(&m->findings, &row->at, bytes_text(rate),
-                    "this VAT rate is below 1 percent; for 20 percent, write 20");
+        find_warning(&m->findings, &row->at, bytes_text(rate),
+                     "this VAT rate is below 1 percent; for 20 percent, write 20");
     }
     if (millionths > 0 && has_reason) {
-        find_notice(&m->findings, &row->at, bytes_text(rate),
-                    "this meter has a reason for an exemption, but VAT is charged; enter the rate "
-                    "0, or empty 'VAT exemption'");
+        find_warning(&m->findings, &row->at, bytes_text(rate),
+                     "this meter has a reason for an exemption, but VAT is charged; enter the rate "
+                     "0, or empty 'VAT exemption'");
     }
     if (millionths > 0 && seller != NULL && seller->cells[PEOPLE_VAT][0] == '\0') {
-        find_notice(&m->findings, &row->at, bytes_text(rate),
-                    "a producer who charges VAT needs a VAT number; enter it, or the rate 0");
+        find_warning(&m->findings, &row->at, bytes_text(rate),
+                     "a producer who charges VAT needs a VAT number; enter it, or the rate 0");
     }
     if (millionths == 0 && producers_sell && !has_reason &&
         (seller == NULL || seller->cells[PEOPLE_NOTE][0] == '\0')) {
-        find_notice(&m->findings, &row->at, bytes_text(rate),
-                    "an invoice without VAT must give the reason; enter it in 'VAT exemption'");
+        find_warning(&m->findings, &row->at, bytes_text(rate),
+                     "an invoice without VAT must give the reason; enter it in 'VAT exemption'");
     }
     return err_ok();
 }
@@ -295,9 +295,9 @@ err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *chang
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
         if (!produces(row) && (json_get_text_or_null(row->extra, "vat_exemption") != NULL ||
                                json_get_text_or_null(row->extra, "excise") != NULL)) {
-            find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
-                        "an exemption and an excise belong to the selling meter, so they are not "
-                        "used in a consumer's row");
+            find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
+                         "an exemption and an excise belong to the selling meter, so they are not "
+                         "used in a consumer's row");
         }
     }
     TRY(dated_values_plan(t, &TAXES, rates, changes));

@@ -168,8 +168,9 @@ static err change(struct opening *o, const struct member_account *account, struc
     }
     if (wanted.amount != NULL) {
         TRY(member_trial_add(o->trial, event_of(o, account, wanted.amount, wanted.day), &outcome));
-        find_notice(&o->import->findings, NULL, bytes_of(NULL, 0),
-                    "a positive opening balance is a member's debt, and a negative one her credit");
+        find_warning(
+            &o->import->findings, NULL, bytes_of(NULL, 0),
+            "a positive opening balance is a member's debt, and a negative one her credit");
     }
     json_array_append_new(o->changes,
                           json_pack("{ss ss ss? ss? so so*}", "meter", account->party, "field",
@@ -189,9 +190,9 @@ static err plan_account(struct opening *o, const struct member_account *account)
             return change(o, account, (struct balance){.day = old->day});
         }
         if (old != NULL) {
-            find_notice(f, &account->at, bytes_text(account->party),
-                        "the list lacks this member's recorded opening balance, so it stays; "
-                        "enter it, or cancel it with 0");
+            find_warning(f, &account->at, bytes_text(account->party),
+                         "the list lacks this member's recorded opening balance, so it stays; "
+                         "enter it, or cancel it with 0");
         }
         return err_ok();
     }

@@ -251,10 +251,11 @@ static void note_later_price(struct planner *p, const struct pair *pair,
         later = later->later;
     }
     if (later != NULL && (listed->later == NULL || later->since < listed->later->since)) {
-        find_notice(&p->import->findings, &listed->row->at,
-                    bytes_of(since, civil_day_print(later->since, since)),
-                    "another price of this pair is recorded from this day on, and stays; add a row "
-                    "for that day to change it");
+        find_warning(
+            &p->import->findings, &listed->row->at,
+            bytes_of(since, civil_day_print(later->since, since)),
+            "another price of this pair is recorded from this day on, and stays; add a row "
+            "for that day to change it");
     }
 }
 

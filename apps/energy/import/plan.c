@@ -24,8 +24,8 @@ static const char FORMER_EVENT[] = "metering";
 /* ---- what people are told ---- */
 
 /* Returns NULL if the list is full. */
-__attribute__((format(printf, 2, 0))) static struct message *
-add_message(struct plan_messages *list, const char *fmt, va_list ap)
+__attribute__((format(printf, 3, 0))) static struct message *
+add_message(struct plan_messages *list, enum severity severity, const char *fmt, va_list ap)
 {
     if (list->count == PLAN_MESSAGES_MAX) {
         return NULL;
@@ -34,7 +34,7 @@ add_message(struct plan_messages *list, const char *fmt, va_list ap)
         list->items = mem_new(PLAN_MESSAGES_MAX, sizeof *list->items);
     }
     struct message *message = &list->items[list->count++];
-    message_init(message, PLAN_MESSAGE_BYTES_MAX, fmt, ap);
+    message_init(message, severity, PLAN_MESSAGE_BYTES_MAX, fmt, ap);
     return message;
 }
 
@@ -57,7 +57,7 @@ struct message *plan_fault(struct plan *p, const char *fmt, ...)
 {
     va_list ap;
     va_start(ap, fmt);
-    struct message *fault = add_message(&p->faults, fmt, ap);
+    struct message *fault = add_message(&p->faults, SEVERITY_ERROR, fmt, ap);
     va_end(ap);
     p->fault_count++;
     return fault;
@@ -67,7 +67,7 @@ void plan_notice(struct plan *p, const char *fmt, ...)
 {
     va_list ap;
     va_start(ap, fmt);
-    add_message(&p->notices, fmt, ap);
+    add_message(&p->notices, SEVERITY_WARNING, fmt, ap);
     va_end(ap);
 }
 

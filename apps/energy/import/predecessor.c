@@ -134,11 +134,11 @@ static void on_invoice(void *ctx, struct table_row *row)
     v->archive_failure = archive_was_issued(&v->archive, &id, &is_written);
     if (!is_written) {
         on_month(v->unwritten, row);
-        find_notice(&v->import->findings, NULL, month_name(month),
-                    "%s has invoices of these months that were never written; their amounts move "
-                    "all the same, but only `invoice write` of release 0.6 renders them, and only "
-                    "before the pause",
-                    v->old.name);
+        find_warning(&v->import->findings, NULL, month_name(month),
+                     "%s has invoices of these months that were never written; their amounts move "
+                     "all the same, but only `invoice write` of release 0.6 renders them, and only "
+                     "before the pause",
+                     v->old.name);
     }
 }
 
@@ -191,7 +191,7 @@ static void tell_of_pause(struct move *v, bool is_paused, bool has_work, bool dr
                    "`concordat contract resume %s --propose --grace 0`",
                    v->old.name);
     } else if (!is_paused && !has_work) {
-        (dry_run ? find_notice : find_fault)(
+        (dry_run ? find_warning : find_fault)(
             f, NULL, bytes_text(v->old.name),
             "this contract could still collect its balances; as the last step before they move, "
             "the institutions stop it with `concordat contract pause`");
@@ -228,10 +228,11 @@ static const char *new_name(struct move *v, const char *party)
 static void note_left_behind(struct move *v, const struct listed_account *account)
 {
     struct arena *a = &v->import->arena;
-    find_notice(&v->import->findings, NULL, bytes_of(NULL, 0),
-                "%s/%s has %s, which is no member's and does not move; settle it before the pause, "
-                "or carry it over in your own books",
-                v->old.name, arena_text(a, account->place), arena_text(a, account->amount));
+    find_warning(
+        &v->import->findings, NULL, bytes_of(NULL, 0),
+        "%s/%s has %s, which is no member's and does not move; settle it before the pause, "
+        "or carry it over in your own books",
+        v->old.name, arena_text(a, account->place), arena_text(a, account->amount));
 }
 
 static void add_balance(struct move *v, const struct listed_account *account)

@@ -24,10 +24,11 @@ static const char *written_number(const struct key_request *r, const char *id, s
     }
     const size_t digits = r->layout->meter_digits;
     if (digits > 0 && (size > digits || strspn(number, "0123456789") < size)) {
-        find_notice(r->findings, NULL, bytes_text(id),
-                    "this layout is for meter numbers of %zu digits; check --layout and the member "
-                    "list",
-                    digits);
+        find_warning(
+            r->findings, NULL, bytes_text(id),
+            "this layout is for meter numbers of %zu digits; check --layout and the member "
+            "list",
+            digits);
     } else if (size < digits) {
         return arena_printf(a, "%0*d%s", (int)(digits - size), 0, number);
     }

@@ -150,16 +150,17 @@ static void tell_gaps(struct check *c, const struct check_point *p)
     check_time(c, p->point->first_s, first);
     check_time(c, p->point->last_s, last);
     if (p->point->gaps > 0) {
-        find_notice(c->findings, NULL, name_of(p), "%llu slots without a reading between %s and %s",
-                    (unsigned long long)p->point->gaps, first, last);
+        find_warning(c->findings, NULL, name_of(p),
+                     "%llu slots without a reading between %s and %s",
+                     (unsigned long long)p->point->gaps, first, last);
     }
     if (p->max_mwh == 0) {
-        find_notice(c->findings, NULL, name_of(p), "zero throughout: is the meter dead?");
+        find_warning(c->findings, NULL, name_of(p), "zero throughout: is the meter dead?");
     }
     if (p->point->produces && p->night_mwh > p->day_mwh) {
-        find_notice(c->findings, NULL, name_of(p),
-                    "makes more at night than by day: is the zone wrong, start taken for end, or "
-                    "does it consume?");
+        find_warning(c->findings, NULL, name_of(p),
+                     "makes more at night than by day: is the zone wrong, start taken for end, or "
+                     "does it consume?");
     }
 }
 

@@ -222,9 +222,9 @@ static void report_point(struct pairing *p, const struct paired_point *paired,
             continue;
         }
         check_time(p->check, (int64_t)paired->misfits[kind].first_quarter * METER_QUARTER_S, time);
-        find_notice(p->check->findings, NULL, bytes_text(point->name),
-                    "%llu shares, the first at %s, do not fit: %s", (unsigned long long)count, time,
-                    MISFIT_TEXTS[kind]);
+        find_warning(p->check->findings, NULL, bytes_text(point->name),
+                     "%llu shares, the first at %s, do not fit: %s", (unsigned long long)count,
+                     time, MISFIT_TEXTS[kind]);
         point->unusable_shares += kind == MISFIT_SHARE_EXCEEDS ? 0 : count;
     }
 }

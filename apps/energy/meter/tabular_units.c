@@ -18,8 +18,8 @@ static bool is_overridden(const struct tabular *s)
 static void report_unused(struct tabular *s, const struct place *at, struct bytes text,
                           const struct unit *used)
 {
-    find_notice(s->take->findings, at, text, "this unit is not applied; the numbers are read as %s",
-                used->name);
+    find_warning(s->take->findings, at, text,
+                 "this unit is not applied; the numbers are read as %s", used->name);
 }
 
 const struct unit *tabular_strip_unit(struct bytes *text)

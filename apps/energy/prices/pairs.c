@@ -167,8 +167,8 @@ static void report_unused_columns(const struct reader *r)
             if (r->columns[SINCE] == NO_COLUMN) {
                 list_check_overlooked(l, i, bytes_text("since"));
             }
-            find_notice(l->findings, NULL, list_text(&l->header, i),
-                        "this column of %s is not used", l->path);
+            find_warning(l->findings, NULL, list_text(&l->header, i),
+                         "this column of %s is not used", l->path);
         }
     }
 }

@@ -148,7 +148,7 @@ static void read_part(struct camt *c, struct archive *a, const char *path, const
         at.file = path;
         find_fault(c->findings, &at, NOTHING, "%s", why.text);
     } else if (kind != NULL) {
-        find_notice(c->findings, &at, NOTHING, "left out: %s", kind);
+        find_warning(c->findings, &at, NOTHING, "left out: %s", kind);
     }
 }
 
@@ -262,7 +262,7 @@ void camt_read(struct camt *c, const char *path)
     }
     source_close(&s);
     if (c->statement_count > before && c->other[0] != '\0') {
-        find_notice(c->findings, &at, bytes_text(c->other), "another account; left out");
+        find_warning(c->findings, &at, bytes_text(c->other), "another account; left out");
     } else if (c->other[0] != '\0') {
         find_fault(c->findings, &at, bytes_text(c->other), "a statement of another account than %s",
                    c->iban);
@@ -335,9 +335,9 @@ void camt_finish(struct camt *c)
         }
         if (s->has_balances && last != NULL && s->opening_day > last->closing_day &&
             s->opening != last->closing) {
-            find_notice(c->findings, &s->at, bytes_text(s->id),
-                        "opens with %s, and the statement before closed with %s: one is missing",
-                        sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
+            find_warning(c->findings, &s->at, bytes_text(s->id),
+                         "opens with %s, and the statement before closed with %s: one is missing",
+                         sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
         }
         if (s->has_balances) {
             last = s;

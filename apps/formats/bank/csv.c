@@ -455,9 +455,9 @@ static void check_status(struct reader *r, const struct row *row, const struct p
     const struct bytes status = cell_of(r, row, BANK_STATUS).text;
     words_fold(status, folded);
     if (folded[0] != '\0' && !has_one_of(status, BOOKED) && strcmp(folded, r->doubted) != 0) {
-        find_notice(r->camt->findings, at, status,
-                    "rows with this unknown status count as booked; check that the bank has "
-                    "booked them");
+        find_warning(r->camt->findings, at, status,
+                     "rows with this unknown status count as booked; check that the bank has "
+                     "booked them");
         KEEP(r->doubted, bytes_text(folded));
     }
 }
@@ -478,8 +478,8 @@ static bool take_row(void *ctx, const struct row *row)
         return true;
     }
     if (is_remark(r, row, dated)) {
-        find_notice(r->camt->findings, &at, row->cells[0].text,
-                    "this row is not a payment; skipped");
+        find_warning(r->camt->findings, &at, row->cells[0].text,
+                     "this row is not a payment; skipped");
         return true;
     }
     if (account.size > 0 && !statement_is_own(r->camt, account)) {
@@ -517,7 +517,7 @@ static void read_rows(struct reader *r)
         s->opening = r->not_ascending ? r->closing - r->sum : r->opening;
         s->closing = s->opening + r->sum;
     } else if (r->has_own && c->at[BANK_BALANCE] > 0) {
-        find_notice(
+        find_warning(
             r->camt->findings, &s->at, bytes_of(NULL, 0),
             "the balances do not follow from the amounts; rows may be missing or reordered");
     }
@@ -547,8 +547,8 @@ void csv_read_statement(struct camt *c, struct source *s, const char *name)
     if ((text || w != NULL) && check_header(&r)) {
         read_rows(&r);
         if (w != NULL && sheet < workbook_sheets(w)) {
-            find_notice(c->findings, &r.statement.at, bytes_text(r.table.sheet),
-                        "only this sheet was read");
+            find_warning(c->findings, &r.statement.at, bytes_text(r.table.sheet),
+                         "only this sheet was read");
         }
     }
     workbook_free(w);

@@ -337,8 +337,8 @@ static void report_cells_without_heading(const struct list *l, const struct list
         for (uint32_t i = 0; i < row->count && (l->workbook || i < l->header.count); i++) {
             if (list_text(&l->header, i).size == 0 && row->cells[i].text.size > 0 &&
                 !has_units(m, i)) {
-                find_notice(l->findings, LIST_AT(l, row), row->cells[i].text,
-                            "this cell has no heading and is not sent to the ledger");
+                find_warning(l->findings, LIST_AT(l, row), row->cells[i].text,
+                             "this cell has no heading and is not sent to the ledger");
             }
         }
     }
@@ -358,12 +358,12 @@ static void report_unread_term(const struct list *l, const struct member_term *t
                                struct bytes heading)
 {
     if (term->needs != NULL && strcmp(term->needs, "schedule") == 0) {
-        find_notice(l->findings, NULL, heading,
-                    "these columns are NOT applied without a column 'Schedule'");
+        find_warning(l->findings, NULL, heading,
+                     "these columns are NOT applied without a column 'Schedule'");
     } else if (term->needs != NULL) {
-        find_notice(l->findings, NULL, heading,
-                    "these columns are NOT applied without a day; if they are an allocation key, "
-                    "add a column 'Key since', or give --arg key_since=YYYY-MM-DD");
+        find_warning(l->findings, NULL, heading,
+                     "these columns are NOT applied without a day; if they are an allocation key, "
+                     "add a column 'Key since', or give --arg key_since=YYYY-MM-DD");
     }
 }
 
@@ -381,9 +381,9 @@ static void report_unread_amounts(const struct list *l, const struct list_mappin
         } else if (list_mapping_extra(m, "opening_balance") == NULL &&
                    (list_text_is(heading, balance) ||
                     list_heading_unit(heading, balance).size > 0)) {
-            find_notice(l->findings, NULL, heading,
-                        "these columns are not read, because their sign is unclear; for opening "
-                        "balances, use the heading 'Opening balance', with debts positive");
+            find_warning(l->findings, NULL, heading,
+                         "these columns are not read, because their sign is unclear; for opening "
+                         "balances, use the heading 'Opening balance', with debts positive");
         }
     }
 }
@@ -427,8 +427,8 @@ void list_mapping_report(const struct list *l, const struct list_options *option
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
             check_overlooked(l, m, i);
-            find_notice(l->findings, NULL, list_text(&l->header, i),
-                        "these columns are not sent to the ledger");
+            find_warning(l->findings, NULL, list_text(&l->header, i),
+                         "these columns are not sent to the ledger");
         }
     }
 }

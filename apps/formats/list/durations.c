@@ -106,8 +106,8 @@ struct list_duration list_duration_find(const struct list *l, uint32_t column,
     if (d.column.unit == TIME_UNSTATED && !d.by_row) {
         time_stated_merge(&d.column, title);
     } else if (title.unit != TIME_UNSTATED && title.unit != d.column.unit) {
-        find_notice(l->findings, LIST_AT(l, &l->header), d.heading,
-                    "a title names another unit of time; that of the column counts");
+        find_warning(l->findings, LIST_AT(l, &l->header), d.heading,
+                     "a title names another unit of time; that of the column counts");
     }
     d.proves_decimals = proves_decimals(l, column);
     return d;
@@ -222,8 +222,8 @@ static bool settle_fraction(const struct list *l, const struct list_duration *d,
         return false;
     }
     if (is_open && (!d->proves_decimals || hundredths % 25 != 0)) {
-        find_notice(l->findings, LIST_AT(l, c->row), c->cell->text,
-                    "hours are read as decimals, so that 1.50 is an hour and a half");
+        find_warning(l->findings, LIST_AT(l, c->row), c->cell->text,
+                     "hours are read as decimals, so that 1.50 is an hour and a half");
     }
     return true;
 }
@@ -307,8 +307,8 @@ enum duration_end list_duration_of_cell(const struct list *l, const struct list_
         return DURATION_REFUSED;
     }
     if (!is_exact) {
-        find_notice(l->findings, LIST_AT(l, c->row), c->cell->text,
-                    "this duration is rounded to whole minutes");
+        find_warning(l->findings, LIST_AT(l, c->row), c->cell->text,
+                     "this duration is rounded to whole minutes");
     }
     return DURATION_CONVERTED;
 }

@@ -156,9 +156,10 @@ void list_note_short_year(const struct list *l, const struct row *row, const str
     char detail[2 * CIVIL_DATE_TEXT_MAX];
     if (may_begin_with_short_year(cell->text) && list_date(l, cell, order, day)) {
         (void)snprintf(detail, sizeof detail, "%.8s = %.10s", (const char *)cell->text.data, day);
-        find_notice(l->findings, LIST_AT(l, row), bytes_text(detail),
-                    "the last two digits are read as the year; if that is wrong, write the year in "
-                    "full, as in 2026-07-31");
+        find_warning(
+            l->findings, LIST_AT(l, row), bytes_text(detail),
+            "the last two digits are read as the year; if that is wrong, write the year in "
+            "full, as in 2026-07-31");
     }
 }
 

@@ -45,8 +45,8 @@ static void report_further_sheets(struct workbook *w, struct findings *f)
         bool has_rows = false;
         table_each(&t, &quiet, note_any_row, &has_rows);
         if (has_rows) {
-            find_notice(f, &(struct place){.file = t.source->name, .sheet = t.sheet},
-                        bytes_of(NULL, 0), "this sheet is skipped; only the first one is read");
+            find_warning(f, &(struct place){.file = t.source->name, .sheet = t.sheet},
+                         bytes_of(NULL, 0), "this sheet is skipped; only the first one is read");
         }
     }
     findings_done(&quiet);

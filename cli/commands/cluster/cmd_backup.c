@@ -157,10 +157,8 @@ static void ledger_height_find(const struct asked *a, struct taking *t)
     struct session s;
     if (!has_profile(a) ||
         session_open_with(a->given, (struct session_policy){.any_node = true}, &s) != EXIT_DONE) {
-        (void)complain(
-            EXIT_DONE,
-            "warning: cannot check that %s is up to date without a --profile of this ledger",
-            a->data);
+        report_warning("cannot check that %s is up to date without a --profile of this ledger",
+                       a->data);
         return;
     }
     const uint64_t now_ns = wall_ns();
@@ -170,8 +168,7 @@ static void ledger_height_find(const struct asked *a, struct taking *t)
         (void)sleep(failed(e) ? 0 : CATCH_UP_S);
     }
     if (failed(e)) {
-        (void)complain(EXIT_DONE, "warning: cannot check that %s is up to date: %s", a->data,
-                       s.why.text);
+        report_warning("cannot check that %s is up to date: %s", a->data, s.why.text);
     }
     t->ledger_seen_ns = failed(e) ? 0 : now_ns;
     (void)session_close(&s, EXIT_DONE);
@@ -292,8 +289,7 @@ static void warn_stale(const char *data, const struct backup *b, uint64_t ledger
         snprintf(age, sizeof age, "its last block is %" PRIu64 " h %" PRIu64 " min old",
                  minutes / 60, minutes % 60);
     }
-    (void)complain(EXIT_DONE,
-                   "warning: the backup of %s is stale: %s. It ends at height %" PRIu64
+    report_warning("the backup of %s is stale: %s. It ends at height %" PRIu64
                    ", but the ledger is at %" PRIu64 ". The node is stopped, removed or behind "
                    "(`concordat status`): also back up a current node",
                    data, age, b->height, ledger_height);
@@ -301,7 +297,7 @@ static void warn_stale(const char *data, const struct backup *b, uint64_t ledger
 
 static void tell_abandoned(const struct backup *b, bool removed)
 {
-    (void)complain(EXIT_DONE, "%s may hold blocks that a recovery abandoned. %s", b->dir,
+    report_warning("%s may hold blocks that a recovery abandoned. %s", b->dir,
                    removed ? "It was removed, because it may also hold erased data"
                            : "It is kept despite --keep: delete it once it is not needed");
 }
@@ -362,9 +358,8 @@ static int run_backup(const struct given *g)
         err e = backups_rotate(g->arguments[0], &rotation, &erased, &a.why);
         backup_done(&taken.backup);
         if (erased > 0) {
-            (void)complain(EXIT_DONE,
-                           "older backups that were taken before an erasure, and are removed: %zu",
-                           erased);
+            report_note("older backups that were taken before an erasure, and are removed: %zu",
+                        erased);
         }
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
     }
@@ -528,8 +523,7 @@ static uint32_t ledger_epoch_find(const struct given *g)
         memcmp(profile.ledger_id, newest.ledger_id, sizeof newest.ledger_id) == 0 &&
         probe_open(&profile, NULL, &probe)) {
         if (failed(epoch_ask(&probe, &epoch))) {
-            (void)complain(EXIT_DONE, "warning: cannot check for a later recovery: %s",
-                           probe.why.text);
+            report_warning("cannot check for a later recovery: %s", probe.why.text);
         }
         probe_close(&probe);
     }

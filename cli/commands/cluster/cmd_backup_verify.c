@@ -191,8 +191,7 @@ static err cache_fit(const struct given *g, const char *plain, struct errtext *r
         TRY(backup_epoch_fit_cache(plain, cache, &cleared, reterr));
     }
     if (cleared) {
-        (void)complain(EXIT_DONE, "%s held the state from before a recovery, and is rebuilt",
-                       cache);
+        report_note("%s held the state from before a recovery, and is rebuilt", cache);
     }
     return err_ok();
 }

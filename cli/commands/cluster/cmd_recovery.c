@@ -284,8 +284,7 @@ static void warn_future(const struct plan *p)
     if (p->base->head.time_ns > now_ns + FUTURE_NS) {
         show_time(p->base->head.time_ns, stamped);
         show_time(now_ns, now);
-        (void)complain(EXIT_DONE,
-                       "warning: block %" PRIu64 " is stamped %s, which is in the future. To give "
+        report_warning("block %" PRIu64 " is stamped %s, which is in the future. To give "
                        "up the blocks since the jump, pass --before %s",
                        p->base->head.height, stamped, now);
     }
@@ -403,7 +402,7 @@ static err losses_tell(struct plan *p)
     }
     const err e = recovery_loss_each(p->best, p->than, p, on_loss, &p->why);
     if (goes_back(p) && err_is(e, ERR_PRUNED)) {
-        (void)complain(EXIT_DONE, "warning: the lost requests cannot be listed: some were pruned");
+        report_warning("the lost requests cannot be listed: some were pruned");
         return recovery_annex_abandon(p->annex, p->base, NULL, &p->why);
     }
     TRY(e);

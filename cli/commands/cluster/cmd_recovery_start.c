@@ -139,7 +139,7 @@ static err source_choose(struct start *s, struct recovery_source **ret)
                             s->document.path, one->name);
         }
         if (one->why.text[0] != '\0' && (one->readable || s->count > 1)) {
-            (void)complain(EXIT_DONE, "warning: %s: %s", one->name, one->why.text);
+            report_warning("%s: %s", one->name, one->why.text);
         }
         if (*ret == NULL && one->readable &&
             memcmp(one->head.block_hash, s->document.recovery.base, 32) == 0) {
@@ -168,8 +168,7 @@ static void access_logs_merge(struct start *s, const char *data)
         size_t count = 0;
         if (failed(backup_plain_check(from, &why)) ||
             failed(access_log_merge(from, data, &count, &why))) {
-            (void)complain(EXIT_DONE, "warning: the access log of %s is not fully restored: %s",
-                           name, why.text);
+            report_warning("the access log of %s is not fully restored: %s", name, why.text);
         }
     }
 }
@@ -183,7 +182,7 @@ static err use_snapshot(struct start *s, const struct recovery_source *source)
                                          &s->snapshot_height, &s->why);
     }
     if (!failed(e) && s->snapshot_height == 0) {
-        (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
+        report_progress("the source has no signed snapshot; replaying from genesis");
     }
     return e;
 }
@@ -264,7 +263,7 @@ static int run_start(const struct given *g)
         }
         free(s.sources);
         if (failed(dir_remove(s.scratch, &why))) {
-            (void)complain(EXIT_DONE, "%s", why.text);
+            report_warning("%s", why.text);
         }
     }
     if (!failed(e)) {

@@ -468,8 +468,8 @@ static void warn_of_expiry(const struct profile *p)
     arena_done(&a);
     const json_t *finding = json_array_get(d.findings, 0);
     if (diagnosis_is(finding, DIAGNOSIS_PROBLEM) && json_object_get(finding, "expires") != NULL) {
-        complain(EXIT_DONE, "warning: %s; %s", diagnosis_text(finding, "text"),
-                 diagnosis_text(finding, "remedy"));
+        report_warning("%s; %s", diagnosis_text(finding, "text"),
+                       diagnosis_text(finding, "remedy"));
     }
     json_decref(d.findings);
 }

@@ -80,23 +80,22 @@ static void warn_if_multiplying(void *map, const struct rules_lint_finding *r)
 {
     if (r->kind == RULES_LINT_MULTIPLY) {
         const struct source_place place = source_map_locate(map, r->line, 0);
-        complain(EXIT_DONE,
-                 "%s:%u: warning: the timer '%.*s' schedules itself inside a loop or twice, so its "
-                 "timers "
-                 "can multiply each time they fire; keep one `schedule`, outside any loop",
-                 place.file->path, place.line, BYTES_ARG(r->what));
+        report_warning("%s:%u: the timer '%.*s' schedules itself inside a loop or twice, so its "
+                       "timers "
+                       "can multiply each time they fire; keep one `schedule`, outside any loop",
+                       place.file->path, place.line, BYTES_ARG(r->what));
     }
 }
 
 static void warn_of_stale_term(const struct rules_stale_term *stale, struct source_map *map)
 {
     const struct source_place place = source_map_locate(map, stale->line, 0);
-    complain(EXIT_DONE,
-             "%s:%u: warning: the timer '%.*s' recurs without `dated`, so it keeps the legal date "
-             "on which its chain began, and never sees a later value of '%.*s'; give it `dated "
-             "day(now, ZONE)` or, if such timers already wait, read the term as %.*s[DAY]",
-             place.file->path, place.line, BYTES_ARG(stale->event), BYTES_ARG(stale->term),
-             BYTES_ARG(stale->term));
+    report_warning(
+        "%s:%u: the timer '%.*s' recurs without `dated`, so it keeps the legal date "
+        "on which its chain began, and never sees a later value of '%.*s'; give it `dated "
+        "day(now, ZONE)` or, if such timers already wait, read the term as %.*s[DAY]",
+        place.file->path, place.line, BYTES_ARG(stale->event), BYTES_ARG(stale->term),
+        BYTES_ARG(stale->term));
 }
 
 static void warn_of_timers(const struct rules_program *p, struct source_map *map)
@@ -124,11 +123,11 @@ static void warn_of_quotient(void *to, uint32_t line)
     const char *where = arena_printf(&w->map->arena, "%s:%u", place.file->path, place.line);
     if (json_object_get(w->given, where) == NULL) {
         json_object_set_new_nocheck(w->given, where, json_true());
-        complain(EXIT_DONE,
-                 "%s: warning: this division of whole numbers loses its remainder, and an amount "
-                 "is computed from it; multiply first and round(…) once, or count whole units with "
-                 "round(a * 100 pct / b, int, down)",
-                 where);
+        report_warning(
+            "%s: this division of whole numbers loses its remainder, and an amount "
+            "is computed from it; multiply first and round(…) once, or count whole units with "
+            "round(a * 100 pct / b, int, down)",
+            where);
     }
 }
 
@@ -310,10 +309,9 @@ static int check_against(const struct given *g, const struct law_file *new, stru
         return code;
     }
     if (source_is_expanded(law_file_loaded(&old), SOURCE_CONTRACT)) {
-        complain(EXIT_DONE,
-                 "warning: %s is expanded with today's modules, so their changes are not shown; "
-                 "compare with the deployed text, which `concordat contract get` prints",
-                 path);
+        report_warning("%s is expanded with today's modules, so their changes are not shown; "
+                       "compare with the deployed text, which `concordat contract get` prints",
+                       path);
     }
     json_t *judged = NULL;
     struct errtext why;

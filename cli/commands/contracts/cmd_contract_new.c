@@ -161,8 +161,8 @@ static err write_output(const struct output *o, struct arena *a, struct errtext 
     if (o->policy_path != NULL) {
         TRY(keyfile_write_public(o->policy_path, o->built.output.source.policy, reterr));
     } else if (policy_file_beside(o->path, a) != NULL) {
-        complain(EXIT_DONE, "warning: %s is not from this template, but will be proposed with %s",
-                 policy_file_beside(o->path, a), o->path);
+        report_warning("%s is not from this template, but will be proposed with %s",
+                       policy_file_beside(o->path, a), o->path);
     }
     template_warn_overridden(o->step);
     template_note_withheld(o->step, a);
@@ -239,10 +239,9 @@ static err find_history(struct session *s, struct contract_template *file,
     if (bytes_equal(latest->text, file->source.text)) {
         *ret = c->history;
     } else if (latest->contract.version > (uint64_t)facts->version) {
-        complain(EXIT_DONE,
-                 "warning: the ledger already has version %llu; `concordat contract get %s` prints "
-                 "the file for --replaces",
-                 (unsigned long long)latest->contract.version, c->name);
+        report_warning("the ledger already has version %llu; `concordat contract get %s` prints "
+                       "the file for --replaces",
+                       (unsigned long long)latest->contract.version, c->name);
     }
     return err_ok();
 }

@@ -90,8 +90,8 @@ static err await_sweep(struct session *s, struct timers_reply **ret)
     TRY(pause_ask_timers(s, contract, ret));
     for (unsigned polls = 1; (*ret)->sweeping; polls++) {
         if (polls % POLLS_PER_PROGRESS_LINE == 0) {
-            (void)complain(EXIT_DONE, "%" PRIu64 " timers so far; this goes on if you interrupt it",
-                           (*ret)->swept);
+            report_progress("%" PRIu64 " timers so far; this goes on if you interrupt it",
+                            (*ret)->swept);
         }
         (void)usleep(POLL_US);
         TRY(pause_ask_timers(s, contract, ret));

@@ -125,8 +125,8 @@ static void warn_of_lost_imports(const struct restoration_step *step, struct are
         const char *name =
             first == 0 ? previous : tokens_join(&k, first, tokens_name_end(&k, first), a);
         if (strcmp(name, previous) != 0 && !reads_contract(step->version.program, name)) {
-            complain(EXIT_DONE, "warning: version %lld reads %s, and the restored rules do not",
-                     (long long)step->displaces, name);
+            report_warning("version %lld reads %s, and the restored rules do not",
+                           (long long)step->displaces, name);
         }
         previous = name;
     }
@@ -162,10 +162,9 @@ static err report(struct session *s, struct restoration *r, size_t taken)
         warn_of_lost_imports(&r->steps[i], &r->arena);
     }
     for (size_t i = 0; i < json_array_size(remaining); i++) {
-        complain(EXIT_DONE,
-                 "warning: %s: a later version still applies from %s; repeat this command once "
-                 "this one is deployed",
-                 r->contract->name, json_string_value(json_array_get(remaining, i)));
+        report_warning("%s: a later version still applies from %s; repeat this command once "
+                       "this one is deployed",
+                       r->contract->name, json_string_value(json_array_get(remaining, i)));
     }
     json_decref(j);
     return err_ok();
@@ -196,7 +195,7 @@ static err write_step(struct session *s, struct restoration *r, const struct res
                         policy, path);
     }
     TRY(keyfile_write_public(path, text, &s->why));
-    complain(EXIT_DONE, "wrote %s; deploy it with `concordat contract deploy %s`", path, path);
+    report_progress("wrote %s; deploy it with `concordat contract deploy %s`", path, path);
     return err_ok();
 }
 

@@ -105,8 +105,8 @@ static int fmt_generated(const struct given *g, struct bytes file, const struct 
     if (!given_has(g, "check")) {
         struct arena a;
         arena_init(&a, EXPAND_ARENA_MAX);
-        complain(EXIT_DONE, "note: %s is generated and stays as it is; format its source %s",
-                 g->arguments[0], generated_source_name(g->arguments[0], notice, &a));
+        report_note("%s is generated and stays as it is; format its source %s", g->arguments[0],
+                    generated_source_name(g->arguments[0], notice, &a));
         arena_done(&a);
     }
     return fmt_finish(g, file, file);

@@ -44,7 +44,7 @@ static int run_action(const struct given *g, const char *action)
     e = govern_act(&s, action, &args, &code);
     buf_done(&der);
     if (s.late) {
-        complain(code, "warning: a node was trusted although its certificate, or the authority "
+        report_warning("a node was trusted although its certificate, or the authority "
                        "that issued it, has expired; renew it (`concordat node keygen --renew`)");
     }
     if (failed(e)) {

@@ -443,14 +443,12 @@ static int run_save(const struct given *g, struct own_vote *vote)
         buf_done(&args);
     }
     if (!failed(e) && !vote->has_digest) {
-        (void)complain(EXIT_DONE,
-                       "note: this vote counts for whatever has or gets the number %s. %s",
-                       g->arguments[0],
-                       given_has(g, "proof")
-                           ? "The exported file says that the ledger is below feature level 5: "
-                             "discard the vote after a recovery"
-                           : "From feature level 5, add the --digest that `proposal show` prints. "
-                             "If you cannot read the ledger yourself, sign with --proof");
+        report_note("this vote counts for whatever has or gets the number %s. %s", g->arguments[0],
+                    given_has(g, "proof")
+                        ? "The exported file says that the ledger is below feature level 5: "
+                          "discard the vote after a recovery"
+                        : "From feature level 5, add the --digest that `proposal show` prints. "
+                          "If you cannot read the ledger yourself, sign with --proof");
     }
     profile_done(&p);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;

@@ -175,8 +175,7 @@ static err choose_all(struct session *s, const char *action, struct chosen *to)
         TRY(page_ask(s, true, &r));
         for (size_t i = 0; i < r->timer_count; i++) {
             if (to->count == AT_ONCE_MAX) {
-                (void)complain(EXIT_DONE, "the oldest %d are taken; run this again for the others",
-                               AT_ONCE_MAX);
+                report_note("the oldest %d are taken; run this again for the others", AT_ONCE_MAX);
                 return err_ok();
             }
             choose(s, action, r->timers[i].outcome.position, to);

@@ -19,10 +19,9 @@ static void warn_of_same_proposal(struct session *s, const char *action, struct 
         for (size_t i = 0; i < open->proposal_count; i++) {
             const struct proposal_shown *other = &open->proposals[i];
             if (bytes_equal(other->action, bytes_text(action)) && bytes_equal(other->args, inner)) {
-                complain(EXIT_DONE,
-                         "warning: proposal %llu is still open and has the same contract; take "
-                         "one of the two back with `concordat proposal withdraw`",
-                         (unsigned long long)other->number);
+                report_warning("proposal %llu is still open and has the same contract; take "
+                               "one of the two back with `concordat proposal withdraw`",
+                               (unsigned long long)other->number);
             }
         }
         more = session_next_page(s, open->next_page_token);

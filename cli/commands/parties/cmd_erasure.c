@@ -190,7 +190,7 @@ static void gather_from(struct gathering *x, const char *node)
         buf_put_bytes(&own, r->signature);
     }
     if (!failed(e) && !(gather_note(x, r->certificate) && gather_note(x, buf_bytes(&own)))) {
-        (void)complain(EXIT_DONE, "warning: node %s: %s", node, s->why.text);
+        report_warning("node %s: %s", node, s->why.text);
     }
     client_free(client);
 }

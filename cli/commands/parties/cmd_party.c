@@ -83,8 +83,7 @@ static err revoke_governance_key(struct session *s, const uint8_t *key, const st
     govern_body(&s->profile, &event, party, &body);
     const err e = govern_submit(s, &body, &signers, ret_code);
     if (!failed(e) && *ret_code == EXIT_DONE && memcmp(own, key, sizeof own) == 0) {
-        (void)complain(EXIT_DONE,
-                       "warning: the revoked key signed this request, so no remaining key of %s "
+        report_warning("the revoked key signed this request, so no remaining key of %s "
                        "has proved that it works. Put one into the profile and test it; if all are "
                        "lost, the other institutions can vote `keys_restore`",
                        party);
@@ -162,7 +161,7 @@ static int run_party_close(const struct given *g)
     const err e = govern_act(&s, "party_close", &args, &code);
     if (!failed(e) && code == EXIT_DONE && applications_of(g) != NULL &&
         failed(applications_of(g)->warn_of_balances(&s, g->arguments[0]))) {
-        complain(EXIT_DONE, "warning: her balances could not be checked: %s", s.why.text);
+        report_warning("her balances could not be checked: %s", s.why.text);
     }
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
@@ -195,10 +194,9 @@ static void mark_revoked(struct session *s, const char *path, const struct cert_
     const char *signer = govern_party(&s->profile, given_value(s->given, "as"));
     const char *issuer = arena_printf(&s->arena, "ledger.%s.", facts->identity.institution);
     if (!bytes_has_prefix(bytes_text(arena_printf(&s->arena, "%s.", signer)), bytes_text(issuer))) {
-        complain(EXIT_DONE, "warning: %s stays valid: only its issuer can revoke it", path);
+        report_warning("%s stays valid: only its issuer can revoke it", path);
     } else if (failed(certificate_mark_revoked(path, &s->why))) {
-        complain(EXIT_DONE, "warning: delete %s, or a renewal makes its key valid again: %s", path,
-                 s->why.text);
+        report_warning("delete %s, or a renewal makes its key valid again: %s", path, s->why.text);
     }
 }
 

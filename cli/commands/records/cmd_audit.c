@@ -49,8 +49,7 @@ static err export_through(struct replaying *r, const char *dir, bool compare, st
         heads_cut(&heads, ledger_head(in.ledger).position);
     }
     if (!failed(e) && !compare && signatures.size == 0) {
-        (void)complain(EXIT_DONE,
-                       "warning: the founders' signatures are not beside %s, and will be missed in "
+        report_warning("the founders' signatures are not beside %s, and will be missed in "
                        "the export: put genesis.sig there first",
                        r->name);
     }
@@ -231,8 +230,8 @@ static err add_snapshot(struct replaying *r, const char *dir)
                          &r->why));
     }
     if (r->kind == REPLAYING_NODE || !signed_snapshot_exists(source)) {
-        (void)complain(EXIT_DONE, "warning: the source has no signed snapshot, so auditing this "
-                                  "export needs a --from folder; export from a backup instead");
+        report_warning("the source has no signed snapshot, so auditing this "
+                       "export needs a --from folder; export from a backup instead");
         return err_ok();
     }
     TRY(tempdir_join(copy, dir, LAYOUT_SNAPSHOT, &r->why));

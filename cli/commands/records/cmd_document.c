@@ -195,7 +195,7 @@ static err resume(struct certifying *c)
                         "%s has changed since an interrupted run; restore it, or delete %s",
                         c->file, c->pending);
     }
-    (void)complain(EXIT_DONE, "resuming the request in %s; delete it to start over", c->pending);
+    report_progress("resuming the request in %s; delete it to start over", c->pending);
     return err_ok();
 }
 

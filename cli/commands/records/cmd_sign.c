@@ -187,13 +187,13 @@ static void show_with_sources(json_t *shown, const struct body *body, struct are
         const struct bytes source = source_of(&body->events[i]);
         if (source.size > 0) {
             deploys = true;
-            complain(EXIT_DONE, "it deploys %s",
-                     printable(bytes_text(proposal_heading(source).line), a));
+            report_progress("it deploys %s",
+                            printable(bytes_text(proposal_heading(source).line), a));
             provenance_complain(json_array_get(provenances, i));
         }
     }
     if (deploys) {
-        complain(EXIT_DONE, "read the source with --text, or its changes with --diff");
+        report_progress("read the source with --text, or its changes with --diff");
     }
     json_decref(provenances);
 }
@@ -239,9 +239,9 @@ static void show_request(const struct given *g, const struct request_file *file,
         show_replaced(&probe, e);
     }
     if (!g->json) {
-        complain(EXIT_DONE, "signatures: %s%s", signature_count_text(&count, a),
-                 count.needed == 0 && !is_online ? "; only a node can tell how many are needed"
-                                                 : "");
+        report_progress(
+            "signatures: %s%s", signature_count_text(&count, a),
+            count.needed == 0 && !is_online ? "; only a node can tell how many are needed" : "");
     }
     if (may_ask) {
         probe_close(&probe);
@@ -311,8 +311,8 @@ static void count_list(struct session *s, const json_t *lines)
     }
     struct signature_count count = signature_count_offline(e, &s->profile);
     if (!failed(signature_count_ask(s, e, &count))) {
-        complain(EXIT_DONE, "signatures of the first request: %s",
-                 signature_count_text(&count, &s->arena));
+        report_progress("signatures of the first request: %s",
+                        signature_count_text(&count, &s->arena));
     }
 }
 

@@ -71,8 +71,7 @@ static err keep_receipt(struct session *s, struct bytes envelope, struct submit_
         r->receipt = cosigned->receipt;
         return proofs_write(path, r->receipt, &s->why);
     }
-    (void)complain(EXIT_DONE,
-                   "the request is recorded, but not cosigned yet, so %s was not written; fetch it "
+    report_warning("the request is recorded, but not cosigned yet, so %s was not written; fetch it "
                    "later with `concordat receipt get --position %llu`",
                    path, (unsigned long long)r->outcomes[0].position);
     return proofs_remove_stale(path, &s->why);
@@ -107,8 +106,7 @@ static err restore_recorded(struct session *s, struct bytes previous, const stru
     if (previous.size > 0 && is_recorded_as(previous, r)) {
         return proofs_write(path, previous, &s->why);
     }
-    (void)complain(EXIT_DONE,
-                   "warning: %s holds a retry that was signed again; verify the receipt with the "
+    report_warning("%s holds a retry that was signed again; verify the receipt with the "
                    "request that was first submitted",
                    path);
     return err_ok();
@@ -186,8 +184,7 @@ static void report(struct session *s, const struct body *body, const struct subm
         char time[SHOW_TIME_SIZE];
         show_time(r->time_ns, time);
         (void)fflush(stdout);
-        (void)complain(EXIT_DONE,
-                       "warning: nothing was done now: this request was already decided at %s, and "
+        report_warning("nothing was done now: this request was already decided at %s, and "
                        "that is the outcome shown. To do the same again, write and sign a new one",
                        time);
     }

@@ -116,10 +116,8 @@ static void report_link(const struct renewal *r, const FTSENT *link)
     struct cert_facts facts;
     const bool is_folder = stat(link->fts_path, &target) == 0 && S_ISDIR(target.st_mode);
     if (is_folder || is_own_certificate(r, link, &facts)) {
-        complain(
-            EXIT_DONE,
-            "warning: %s is a symbolic link, and is skipped; renew its target where it is stored",
-            link->fts_path);
+        report_warning("%s is a symbolic link, and is skipped; renew its target where it is stored",
+                       link->fts_path);
     }
 }
 

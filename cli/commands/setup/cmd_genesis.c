@@ -29,12 +29,11 @@ static err check(const struct genesis_file *f, struct errtext *reterr)
     struct bytes contract;
     struct errtext why;
     if (failed(genesis_file_examples(f, &why))) {
-        (void)complain(EXIT_DONE, "warning: no node will start with this document: %s", why.text);
+        report_warning("no node will start with this document: %s", why.text);
         return err_ok();
     }
     if (genesis_file_missing(f, &party, &contract)) {
-        (void)complain(EXIT_DONE,
-                       "warning: '%.*s' has to sign in %.*s and is no founding party: add it to "
+        report_warning("'%.*s' has to sign in %.*s and is no founding party: add it to "
                        "the description, or register it later (`concordat party add`)",
                        (int)party.size, (const char *)party.data, (int)contract.size,
                        (const char *)contract.data);

@@ -7,7 +7,7 @@ import { hasStoredList } from "../directory/list";
 import { currentPath, href } from "../shell/address";
 import { cache } from "../shell/cache";
 import { Files } from "../shell/controls";
-import type { Finding } from "../shell/findings";
+import type { Finding, Severity } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
@@ -27,13 +27,35 @@ export function Fold({ title, children }: { title: string; children: ComponentCh
   );
 }
 
-/** The command's messages, under a sentence that sums them up. */
+/** The severity of the lines that a sentence in this tone sums up. */
+const SUMMED_UP: Record<Tone, Severity> = { bad: "error", warn: "warning", info: "note", good: "note" };
+/** How lines of another severity are shown. Progress is not. */
+const OTHER_LINES = [
+  { severity: "error", tone: "bad", title: "community.left_out_lines" },
+  { severity: "warning", tone: "warn", title: "community.warnings" },
+  { severity: "note", tone: "info", title: "community.notes" },
+] as const;
+
+/** The command's messages by their severity. `title` sums up those that have its tone. */
 export function Said(props: { tone: Tone; title: string; lines: Finding[] }) {
+  const own = SUMMED_UP[props.tone];
+  const groups = OTHER_LINES.map(({ severity, tone, title }) => ({
+    tone: severity === own ? props.tone : tone,
+    title: severity === own ? props.title : t(title),
+    lines: props.lines.filter((line) => (line.severity ?? own) === severity),
+    isRequired: severity === own && (props.tone === "bad" || props.lines.length === 0),
+  }));
   return (
-    <Notice tone={props.tone} live={props.tone === "bad" ? "alert" : "status"}>
-      <p>{props.title}</p>
-      <Lines lines={props.lines} />
-    </Notice>
+    <>
+      {groups
+        .filter(({ lines, isRequired }) => lines.length > 0 || isRequired)
+        .map(({ tone, title, lines }) => (
+          <Notice key={tone} tone={tone} live={tone === "bad" ? "alert" : "status"}>
+            <p>{title}</p>
+            <Lines lines={lines} />
+          </Notice>
+        ))}
+    </>
   );
 }
 

@@ -61,7 +61,9 @@ function Findings<J extends Run>(props: ResultProps<J> & { job: J; open?: Questi
   }
   if (open.length === 0) return <Said tone="bad" title={t("community.faults")} lines={lines} />;
   const why = open.find((question) => question.why)?.why;
-  return <Said tone="warn" title={why ?? t("community.asks")} lines={why ? [] : lines} />;
+  // A fault that she can answer is a question, not a failure.
+  const asked = lines.map((line): Finding => (line.severity === "error" ? { ...line, severity: "warning" } : line));
+  return <Said tone="warn" title={why ?? t("community.asks")} lines={why ? [] : asked} />;
 }
 
 /** `isChecked`: the job has run with the answers that are on the screen. */

@@ -1,6 +1,10 @@
 /** A command's messages as data (docs/reference/job-api.md). Never decide by their wording. */
 
+export type Severity = "error" | "warning" | "note" | "progress";
+
 export interface Finding {
+  /** Absent in a line that a page makes itself. */
+  severity?: Severity;
   /** The whole line, in English. */
   text: string;
   /** With %s for each argument. */

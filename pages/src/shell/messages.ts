@@ -18,8 +18,6 @@ interface Format {
 }
 
 const LINE_LENGTH_MAX = 2000;
-/** The notice around a message already shows that it is a warning. */
-const WARNING = /^warning: /;
 /** A month, a day, or a day with a time. */
 const DATE = /(\d{4}-\d\d)(?:(-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(Z| ?[+-]\d\d:\d\d| UTC)?)?)?/g;
 /** Within other text, what looks like a date may be part of a file name or a reference. */
@@ -54,8 +52,7 @@ export async function loadMessages(): Promise<void> {
 function textOf({ literals, texts }: Format): string {
   const own = texts[language() === "en" ? LANGUAGES.length : LANGUAGES.indexOf(language())];
   if (own !== undefined) return withFixedSpaces(own, language());
-  const english = literals.reduce((text, literal, index) => `${text}{${index}}${literal}`);
-  return english.replace(WARNING, "");
+  return literals.reduce((text, literal, index) => `${text}{${index}}${literal}`);
 }
 
 /** The time stays in the command's zone, in which the reader finds it in her file. */
@@ -122,5 +119,5 @@ export function translateText(line: string): string {
     const [, place = "", cell = ""] = /^(.*?)('.*': )?$/.exec(before) ?? [];
     return translateText(place) + cell + fill(entry, values) + translateText(after);
   }
-  return line.replace(WARNING, "");
+  return line;
 }

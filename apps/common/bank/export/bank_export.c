@@ -348,10 +348,10 @@ static err check_recovery(struct bank_export *x)
             strcmp(kind, BANK_FILE_KIND) == 0 && bank_tables_batch(b, name) == NULL &&
             !may_be_forgotten(archived, floors.earliest)) {
             json_array_append_new(x->lost, json_string(name));
-            complain(EXIT_DONE,
-                     "warning: %s was issued, but the ledger has lost its orders; an export with "
-                     "the same due date records them again, and any other repeats the payments",
-                     name);
+            report_warning(
+                "%s was issued, but the ledger has lost its orders; an export with "
+                "the same due date records them again, and any other repeats the payments",
+                name);
         }
     }
     json_decref(documents);
@@ -404,8 +404,7 @@ static err finish(struct bank_export *x)
     bank_export_warn_old_mandates(x);
     bank_excess_after_export(b, x->report->batches);
     if (failed(bank_lowered_warn_ordered(x))) { /* the files are written, and must be sealed */
-        complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
-                 b->session.why.text);
+        report_warning("could not check the transfers for lowered claims: %s", b->session.why.text);
     }
     if (!x->keeps_plans) {
         return err_ok();

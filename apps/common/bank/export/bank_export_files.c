@@ -78,19 +78,19 @@ static err issue(struct bank_export *x, struct bank_file *file, struct buf *ret,
         }
     }
     if (!bank_file_add_payer_address(b, file)) {
-        complain(EXIT_DONE,
-                 "warning: %s has a transfer to outside the European Economic Area, which banks "
-                 "may reject without the payer's address; add the city and country of %s to the "
-                 "list",
-                 batch->name, b->own->party);
+        report_warning(
+            "%s has a transfer to outside the European Economic Area, which banks "
+            "may reject without the payer's address; add the city and country of %s to the "
+            "list",
+            batch->name, b->own->party);
     }
     *ret_source = "issued";
     if (bank_plans_compare(&x->plans, b, batch->name, b->own) == BANK_PLAN_NONE) {
         *ret_source = "rebuilt";
-        complain(EXIT_DONE,
-                 "warning: %s is not in this archive, so its file is rebuilt from the current list "
-                 "and may differ from the original; upload it only if no bank has the original",
-                 batch->name);
+        report_warning(
+            "%s is not in this archive, so its file is rebuilt from the current list "
+            "and may differ from the original; upload it only if no bank has the original",
+            batch->name);
     }
     return bank_file_issue(b, &x->archive, file, ret);
 }
@@ -102,7 +102,7 @@ static err reprint(struct bank_export *x, const struct bank_file *file, struct b
     struct bank_tables *b = x->tables;
     const struct bank_tables_batch *batch = file->batch;
     if (x->options->text != NULL && strcmp(plain_text(x), file->text) != 0) {
-        complain(EXIT_DONE, "warning: %s keeps the text with which it was issued", batch->name);
+        report_warning("%s keeps the text with which it was issued", batch->name);
     }
     if (file->edition == x->options->edition && file->count == count_orders(b, batch, MATCH_OPEN)) {
         *ret_source = "archive";
@@ -158,8 +158,8 @@ static struct bank_obstacle obstacle_of(struct bank_export *x, const struct bank
                                       .why = "the file was issued without this order"};
     }
     if (issuer_list_account(&b->holders.source, o->holder).state == ACCOUNT_DISPUTED) {
-        complain(EXIT_DONE, "warning: %s was issued before the account of %s was disputed",
-                 file->batch->name, o->holder);
+        report_warning("%s was issued before the account of %s was disputed", file->batch->name,
+                       o->holder);
     }
     return (struct bank_obstacle){0};
 }

@@ -60,10 +60,9 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
         return err_ok();
     }
     if (stop.unexplained != NULL) {
-        complain(EXIT_DONE,
-                 "warning: the order %s for %s came back for a reason that is not known here; the "
-                 "account may be closed, so import that statement again first",
-                 stop.unexplained->id, o->who);
+        report_warning("the order %s for %s came back for a reason that is not known here; the "
+                       "account may be closed, so import that statement again first",
+                       stop.unexplained->id, o->who);
     }
     if (stop.lapsed) {
         *ret = lapsed(b, &stop.life, o->holder);
@@ -78,9 +77,8 @@ static void add_unbooked(struct bank_export *x, const struct folder *folder, jso
     struct bank_tables *b = x->tables;
     if (folder->path[0] != '\0' &&
         failed(bank_kept_find_unbooked(b, folder, ids, &x->unbooked_receipts))) {
-        complain(EXIT_DONE,
-                 "warning: could not check whether the bank has executed withdrawn transfers: %s",
-                 b->session.why.text);
+        report_warning("could not check whether the bank has executed withdrawn transfers: %s",
+                       b->session.why.text);
     }
 }
 
@@ -106,11 +104,10 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
     bank_rejections_find_revived(b, x->revived);
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_OPEN && o->cents < 0 && paid_unbooked(x, o) != NULL) {
-            complain(EXIT_DONE,
-                     "warning: %s pays %s again, since a statement shows the withdrawn order %s; "
-                     "unless the bank has the file and cannot stop it, run: concordat bank "
-                     "withdraw %s %s %s",
-                     o->batch, o->who, paid_unbooked(x, o), b->law.name, o->batch, o->who);
+            report_warning("%s pays %s again, since a statement shows the withdrawn order %s; "
+                           "unless the bank has the file and cannot stop it, run: concordat bank "
+                           "withdraw %s %s %s",
+                           o->batch, o->who, paid_unbooked(x, o), b->law.name, o->batch, o->who);
         }
     }
 }
@@ -154,18 +151,17 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
 void bank_export_warn_old_mandates(const struct bank_export *x)
 {
     if (x->untraced_mandates.count > 0) {
-        complain(
-            EXIT_DONE,
-            "warning: earlier direct debits of %s may be deleted or missing from this archive, "
+        report_warning(
+            "earlier direct debits of %s may be deleted or missing from this archive, "
             "so the file cannot announce a change since then; if her IBAN or your creditor "
             "identifier has changed, get a new mandate",
             name_list_text(&x->untraced_mandates, &x->tables->arena));
     }
     if (x->old_mandates.count > 0) {
-        complain(EXIT_DONE,
-                 "warning: the mandates of %s are older than %d months, and the ledger has no "
-                 "direct debit under them; unless your earlier system used them in that time, "
-                 "they have lapsed and need a new signature",
-                 name_list_text(&x->old_mandates, &x->tables->arena), SEPA_MANDATE_IDLE_MONTHS_MAX);
+        report_warning(
+            "the mandates of %s are older than %d months, and the ledger has no "
+            "direct debit under them; unless your earlier system used them in that time, "
+            "they have lapsed and need a new signature",
+            name_list_text(&x->old_mandates, &x->tables->arena), SEPA_MANDATE_IDLE_MONTHS_MAX);
     }
 }

@@ -88,9 +88,8 @@ void bank_export_warn_address(struct bank_export *x, const struct match_order *o
     }
     if (h->city[0] != '\0') {
         x->warned_of_address = true;
-        complain(
-            EXIT_DONE,
-            "warning: --edition 2009 writes unstructured addresses for accounts outside the "
+        report_warning(
+            "--edition 2009 writes unstructured addresses for accounts outside the "
             "EEA, such as that of %s. Banks may reject them since 2026-11-15; use --edition 2019",
             h->party);
     }
@@ -114,10 +113,9 @@ static void warn_of_holds(const json_t *batches, struct arena *a)
     JSON_EACH (batch, batches) {
         const char *held = parties_with(batch, "return_code", a);
         if (held != NULL) {
-            complain(EXIT_DONE,
-                     "warning: %s has an order for %s, now on hold; withdraw it unless the bank "
-                     "has the file",
-                     json_get_text_or_null(batch, "batch"), held);
+            report_warning("%s has an order for %s, now on hold; withdraw it unless the bank "
+                           "has the file",
+                           json_get_text_or_null(batch, "batch"), held);
         }
     }
 }
@@ -133,30 +131,28 @@ void bank_export_warn_accounts(const struct bank_export *x)
         const char *outdated = parties_with(batch, "current_iban", &b->arena);
         const char *upload_from = json_get_text_or_null(batch, "upload_from");
         if (upload_from != NULL && !x->options->json) {
-            complain(EXIT_DONE,
-                     "upload %s on %s or later, unless your bank takes direct debits more than %d "
-                     "days ahead",
-                     name, upload_from, SEPA_DEBIT_AHEAD_DAYS_MAX);
+            report_note(
+                "upload %s on %s or later, unless your bank takes direct debits more than %d "
+                "days ahead",
+                name, upload_from, SEPA_DEBIT_AHEAD_DAYS_MAX);
         }
         if (changed != NULL) {
-            complain(EXIT_DONE, "warning: %s uses a changed account for %s", name, changed);
+            report_warning("%s uses a changed account for %s", name, changed);
         }
         if (outdated != NULL) {
-            complain(EXIT_DONE,
-                     "warning: %s keeps the former account of %s; withdraw such an order unless "
-                     "the bank has the file",
-                     name, outdated);
+            report_warning("%s keeps the former account of %s; withdraw such an order unless "
+                           "the bank has the file",
+                           name, outdated);
         }
     }
     if (json_array_size(x->report->batches) > 0 &&
         issuer_list_account(&b->holders.source, b->own->party).state != ACCOUNT_PAYABLE) {
-        complain(EXIT_DONE,
-                 "warning: the contract's own account %s is not confirmed; check it before you "
-                 "upload a file",
-                 b->own->iban);
+        report_warning("the contract's own account %s is not confirmed; check it before you "
+                       "upload a file",
+                       b->own->iban);
     }
     if (x->report->previous_account != NULL) {
-        complain(EXIT_DONE, "warning: the contract's own account has changed from %s to %s",
-                 x->report->previous_account, b->own->iban);
+        report_warning("the contract's own account has changed from %s to %s",
+                       x->report->previous_account, b->own->iban);
     }
 }

@@ -196,12 +196,11 @@ static void check_caregiver(struct lowered *l, const char *who)
         const int64_t waiting = json_get_int(credits, id);
         const int64_t excess = json_get_int(l->excess, id);
         if (waiting > 0 && excess > 0) {
-            complain(EXIT_DONE,
-                     "warning: the transfer to %s includes %s for claim %s that officers doubt or "
-                     "have found too much. Withdraw its order, or export with --except %s, until "
-                     "they have corrected the claim, if need be again with the same days",
-                     who, bank_tables_amount(l->tables, waiting < excess ? waiting : excess), id,
-                     who);
+            report_warning(
+                "the transfer to %s includes %s for claim %s that officers doubt or "
+                "have found too much. Withdraw its order, or export with --except %s, until "
+                "they have corrected the claim, if need be again with the same days",
+                who, bank_tables_amount(l->tables, waiting < excess ? waiting : excess), id, who);
         }
     }
 }
@@ -304,11 +303,11 @@ err bank_lowered_warn_ordered(const struct bank_export *x)
     JSON_EACH (one, orders) {
         const char *batch = json_get_text_or_null(one, "batch");
         const char *who = json_get_text_or_null(one, "who");
-        complain(EXIT_DONE,
-                 "warning: %s transfers %s to %s, and officers have since found a part of that too "
-                 "much; unless the bank has the file and cannot stop it, run `concordat bank "
-                 "withdraw %s %s %s` and export again",
-                 batch, json_get_text_or_null(one, "amount"), who, x->tables->law.name, batch, who);
+        report_warning("%s transfers %s to %s, and officers have since found a part of that too "
+                       "much; unless the bank has the file and cannot stop it, run `concordat bank "
+                       "withdraw %s %s %s` and export again",
+                       batch, json_get_text_or_null(one, "amount"), who, x->tables->law.name, batch,
+                       who);
     }
     return e;
 }

@@ -413,11 +413,10 @@ static err plan_lowering(struct bank_tables *b, void *ctx, const json_t *key, co
         total <= json_integer_value(overpaid)) {
         return err_ok();
     }
-    complain(EXIT_DONE,
-             "warning: claim %s is now overpaid by only %s, so recovery %s from %s %s lowered. "
-             "The next export of %s pays back what was repaid or set off beyond that",
-             claim, bank_tables_amount(b, json_integer_value(overpaid)), ref, debtor,
-             all->export->options->writes ? "is" : "will be", b->law.name);
+    report_warning("claim %s is now overpaid by only %s, so recovery %s from %s %s lowered. "
+                   "The next export of %s pays back what was repaid or set off beyond that",
+                   claim, bank_tables_amount(b, json_integer_value(overpaid)), ref, debtor,
+                   all->export->options->writes ? "is" : "will be", b->law.name);
     add_event(all->export->recoveries,
               (struct bank_tables_event){.contract = b,
                                          .action = "follow_correction",
@@ -447,7 +446,7 @@ static err plan_lowerings(struct bank_export *x)
 
 static void warn_unchecked(const char *contract, const char *why)
 {
-    complain(EXIT_DONE, "warning: could not check for a set-off with %s: %s", contract, why);
+    report_warning("could not check for a set-off with %s: %s", contract, why);
 }
 
 static err read_pair(struct bank_export *x, const char *other, struct arena *a, json_t *debts)
@@ -488,10 +487,10 @@ static err plan_pair(struct bank_export *x, const char *other, struct arena *a)
     /* After the set-offs, which were tried on the debts as they are. */
     e = is_paired ? plan_lowerings(x) : err_ok();
     if (failed(e)) {
-        complain(EXIT_DONE, "warning: could not check whether a recovery of %s is too high: %s",
-                 r->recovery->law.name,
-                 err_is(e, ERR_DENIED) ? "it is paused, or hidden from this profile"
-                                       : r->other->session.why.text);
+        report_warning("could not check whether a recovery of %s is too high: %s",
+                       r->recovery->law.name,
+                       err_is(e, ERR_DENIED) ? "it is paused, or hidden from this profile"
+                                             : r->other->session.why.text);
     }
     return err_ok();
 }

@@ -58,11 +58,11 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
         json_array_append_new(whom, json_string(who));
     }
     if (json_array_size(x->report->set_off) > 0 && x->unbooked_receipts.count > 0) {
-        complain(EXIT_DONE,
-                 "warning: debts are set off while these receipts are not booked: %s. If one "
-                 "repays such a debt, its sender pays twice; book it with `bank import`, and pay "
-                 "back what is too much, in care with the event `refund`",
-                 name_list_text(&x->unbooked_receipts, &b->arena));
+        report_warning(
+            "debts are set off while these receipts are not booked: %s. If one "
+            "repays such a debt, its sender pays twice; book it with `bank import`, and pay "
+            "back what is too much, in care with the event `refund`",
+            name_list_text(&x->unbooked_receipts, &b->arena));
     }
 }
 

@@ -149,8 +149,7 @@ static int run(const struct given *g)
     err e = list_waiting(&b, entries, rejections, lowered, &excess);
     e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
     if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
-        complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
-                 b.session.why.text);
+        report_warning("could not check the transfers for lowered claims: %s", b.session.why.text);
     }
     if (!failed(e) && g->json) {
         show_json_line(json_pack("{s:O,s:O,s:O,s:O,s:O}", "entries", entries, "rejections",

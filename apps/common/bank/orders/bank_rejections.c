@@ -201,10 +201,9 @@ void bank_rejections_store_reports(struct bank_tables *b, const struct match_ord
                                    const bool *contradicted, size_t count)
 {
     if (failed(store(b, &(struct change){orders, contradicted, count}))) {
-        complain(EXIT_DONE,
-                 "warning: the rejections of %s are not kept in the directory, so later commands "
-                 "know only those that the contract records: %s",
-                 b->law.name, b->session.why.text);
+        report_warning("the rejections of %s are not kept in the directory, so later commands "
+                       "know only those that the contract records: %s",
+                       b->law.name, b->session.why.text);
     }
 }
 
@@ -258,11 +257,10 @@ void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids)
             if (again == NULL) {
                 json_set_text(ids, o->who, o->id);
             } else if (again->state == MATCH_OPEN) {
-                complain(EXIT_DONE,
-                         "warning: %s repeats the withdrawn order %s of %s, which the bank may "
-                         "execute; ask the bank before you upload it. To take it back, run: "
-                         "concordat bank withdraw %s %s %s",
-                         again->batch, o->id, o->who, b->law.name, again->batch, o->who);
+                report_warning("%s repeats the withdrawn order %s of %s, which the bank may "
+                               "execute; ask the bank before you upload it. To take it back, run: "
+                               "concordat bank withdraw %s %s %s",
+                               again->batch, o->id, o->who, b->law.name, again->batch, o->who);
             }
         }
     }
@@ -274,9 +272,8 @@ void bank_rejections_warn_open(struct bank_tables *b)
 {
     for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
         if (o->state == MATCH_OPEN && o->rejection != NULL) {
-            complain(EXIT_DONE,
-                     "warning: the bank has rejected the order %s, which is still open; run: %s",
-                     o->id, bank_rejections_command(b, o, o->who));
+            report_warning("the bank has rejected the order %s, which is still open; run: %s",
+                           o->id, bank_rejections_command(b, o, o->who));
         }
     }
 }

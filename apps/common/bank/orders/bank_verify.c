@@ -70,9 +70,9 @@ static err compare(struct bank_tables *b, struct bytes content, struct bank_file
         return err_fail(why, ERR_DENIED, "it is not a batch that %s has recorded", b->law.name);
     }
     if (!contains(content, b->own->iban)) {
-        complain(EXIT_DONE,
-                 "the file is not for the account of %s; for a predecessor's file, add --own PARTY",
-                 b->own->party);
+        report_warning(
+            "the file is not for the account of %s; for a predecessor's file, add --own PARTY",
+            b->own->party);
     }
     TRY(bank_check_creditor(b, batch));
     const char *old_format = arena_printf(&b->arena, "%s\"", pain_name(PAIN_2009, batch->collects));
@@ -112,9 +112,7 @@ static void print_match(struct bank_tables *b, const struct bank_file *file)
         sum += file->payments[i].pain.cents;
     }
     if (!registered) {
-        complain(
-            EXIT_DONE,
-            "warning: the list is not registered, so the ledger does not confirm its accounts");
+        report_warning("the list is not registered, so the ledger does not confirm its accounts");
     }
     if (b->settings.json) {
         show_json_line(json_pack("{s:s,s:s,s:I,s:s,s:b}", "kind", BANK_FILE_KIND, "number",

@@ -527,11 +527,9 @@ void bank_account_store_returns(struct bank_account *a, const struct match *m)
         const struct match_order *o = &m->orders[i];
         struct bank_tables *b = &a->tables[match_contract_of(m, o->who)];
         if (o->return_code != NULL && failed(bank_returns_store(b, o))) {
-            complain(
-                EXIT_DONE,
-                "warning: the order %s of %s was returned with the code %s, which could not be "
-                "stored; check the account before the next export: %s",
-                o->id, o->who, o->return_code, b->session.why.text);
+            report_warning("the order %s of %s was returned with the code %s, which could not be "
+                           "stored; check the account before the next export: %s",
+                           o->id, o->who, o->return_code, b->session.why.text);
         }
     }
 }

@@ -107,12 +107,11 @@ const char *bank_excess_withdrawal(struct bank_tables *b, const json_t *one)
 static void warn(struct bank_tables *b, const json_t *found)
 {
     JSON_EACH (one, found) {
-        complain(EXIT_DONE,
-                 "warning: %s collects %s from %s, who now owes %s; unless the bank has the file "
-                 "and cannot stop it, run `concordat bank withdraw %s` and export again",
-                 json_get_text_or_null(one, "batch"), json_get_text_or_null(one, "amount"),
-                 json_get_text_or_null(one, "who"), json_get_text_or_null(one, "owed"),
-                 bank_excess_withdrawal(b, one));
+        report_warning("%s collects %s from %s, who now owes %s; unless the bank has the file "
+                       "and cannot stop it, run `concordat bank withdraw %s` and export again",
+                       json_get_text_or_null(one, "batch"), json_get_text_or_null(one, "amount"),
+                       json_get_text_or_null(one, "who"), json_get_text_or_null(one, "owed"),
+                       bank_excess_withdrawal(b, one));
     }
 }
 
@@ -266,12 +265,11 @@ static void warn_of_transfers(struct bank_tables *b, const json_t *batches)
     }
     json_auto_t *found = find_transfers(b, &payees);
     JSON_EACH (one, found) {
-        complain(EXIT_DONE,
-                 "warning: %s transfers %s to %s, who is now owed %s; unless the bank has the file "
-                 "and cannot stop it, run `concordat bank withdraw %s` and export again",
-                 json_get_text(one, "batch"), json_get_text(one, "amount"),
-                 json_get_text(one, "who"), json_get_text(one, "owed"),
-                 bank_excess_withdrawal(b, one));
+        report_warning("%s transfers %s to %s, who is now owed %s; unless the bank has the file "
+                       "and cannot stop it, run `concordat bank withdraw %s` and export again",
+                       json_get_text(one, "batch"), json_get_text(one, "amount"),
+                       json_get_text(one, "who"), json_get_text(one, "owed"),
+                       bank_excess_withdrawal(b, one));
     }
 }
 

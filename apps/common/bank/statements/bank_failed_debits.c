@@ -33,10 +33,9 @@ static void advise_contract(const struct bank_status *s, size_t contract, const 
         }
     }
     if (letter != NULL) {
-        complain(EXIT_DONE,
-                 "note: the direct debit has failed for %s; write each payer what she now owes and "
-                 "how she pays, as with: concordat letter write %s --pdf letter.pdf",
-                 name_list_text(&names, &b->arena), letter);
+        report_note("the direct debit has failed for %s; write each payer what she now owes and "
+                    "how she pays, as with: concordat letter write %s --pdf letter.pdf",
+                    name_list_text(&names, &b->arena), letter);
     }
 }
 

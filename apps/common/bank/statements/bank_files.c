@@ -83,7 +83,7 @@ bool bank_files_read(struct bank_account *a, const struct given *g, struct colum
     const char *former = is_given ? NULL : read_as_former(b, &files, c);
     if (former != NULL) {
         a->iban = former;
-        complain(EXIT_DONE, "these statements are of the former account %s", former);
+        report_note("these statements are of the former account %s", former);
     }
     return former != NULL;
 }

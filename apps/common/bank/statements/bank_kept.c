@@ -174,10 +174,9 @@ void bank_kept_store(struct bank_kept *k, const struct match *m, const char *con
     }
     if (failed(e) && !k->warned) {
         k->warned = true;
-        complain(EXIT_DONE,
-                 "warning: entries that are not booked or skipped are not kept, so import their "
-                 "statements again together with later ones: %s",
-                 a->tables->session.why.text);
+        report_warning("entries that are not booked or skipped are not kept, so import their "
+                       "statements again together with later ones: %s",
+                       a->tables->session.why.text);
     }
 }
 

@@ -38,9 +38,9 @@ json_t *bank_late_report(const struct bank_account *account, const struct match 
             }
         }
         if (refs.count > 0) {
-            complain(EXIT_DONE, "the books of %s are closed through %s, so %s %s on %s",
-                     b->law.name, bank_tables_day(b, closed), name_list_text(&refs, &b->arena),
-                     refs.count == 1 ? "counts" : "count", bank_tables_day(b, closed + 1));
+            report_note("the books of %s are closed through %s, so %s %s on %s", b->law.name,
+                        bank_tables_day(b, closed), name_list_text(&refs, &b->arena),
+                        refs.count == 1 ? "counts" : "count", bank_tables_day(b, closed + 1));
         }
     }
     return all;

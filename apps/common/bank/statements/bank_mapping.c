@@ -130,7 +130,7 @@ err bank_mapping_confirm(struct bank_tables *b, const struct bank_mapping *mappi
         TRY(proofs_write(path, bytes_text(text), &b->session.why));
     }
     if (!b->settings.json && mapping->path == NULL) {
-        complain(EXIT_DONE, "columns: %s", as_yaml(b, c, ", "));
+        report_progress("columns: %s", as_yaml(b, c, ", "));
     }
     return is_confirmed(mapping) || !required
                ? err_ok()

@@ -39,7 +39,7 @@ static json_t *load(json_t *cache, const struct folder *folder, const char *name
         json_object_set_new(cache, name, entries);
         if (folder_find(folder, name, path) &&
             json_object_update_new(entries, json_load_file(path, 0, NULL)) != 0) {
-            complain(EXIT_DONE, "warning: %s is unreadable or damaged, and is ignored", path);
+            report_warning("%s is unreadable or damaged, and is ignored", path);
         }
     }
     return entries;
@@ -98,7 +98,6 @@ void bank_origins_store(struct bank_account *a, const struct match *m)
     json_auto_t *files = json_object();
     if (m->step_count > 0 && folder_is_writable(&a->tables->folder) &&
         failed(store(a, m, files, &why))) {
-        complain(EXIT_DONE, "warning: the account of these entries could not be stored: %s",
-                 why.text);
+        report_warning("the account of these entries could not be stored: %s", why.text);
     }
 }

@@ -87,8 +87,7 @@ struct bank_related *bank_related_open(struct bank_tables *b, const json_t *name
         }
         struct bank_related *r = open_one(b, contract);
         if (r == NULL) {
-            complain(EXIT_DONE, "warning: the holds and accounts of %s could not be checked",
-                     contract);
+            report_warning("the holds and accounts of %s could not be checked", contract);
             continue;
         }
         r->next = first;
@@ -107,10 +106,9 @@ void bank_related_warn(const struct bank_related *first, const struct sepa_holde
     for (const struct bank_related *r = first; r != NULL; r = r->next) {
         const struct sepa_holder *listed = listed_in(r, account->party);
         if (listed != NULL && strcmp(listed->iban, account->iban) != 0) {
-            complain(EXIT_DONE,
-                     "warning: %s has the account %s here, but %s in the list of %s; store a "
-                     "change in both lists",
-                     account->party, account->iban, listed->iban, r->tables.law.name);
+            report_warning("%s has the account %s here, but %s in the list of %s; store a "
+                           "change in both lists",
+                           account->party, account->iban, listed->iban, r->tables.law.name);
         }
     }
 }

@@ -74,13 +74,13 @@ static const struct match_order *warn_of_batch(const struct bank_account *a, con
         }
     }
     if (names.count > 0) {
-        complain(EXIT_DONE,
-                 "warning: %s is still open for %s, and would move that money a second time; "
-                 "unless the bank has its file and cannot stop it, run: concordat bank withdraw %s "
-                 "%s%s",
-                 first->batch, name_list_text(&names, arena),
-                 m->contracts[match_contract_of(m, first->who)].name, first->batch,
-                 names.count == open ? "" : arena_text(arena, buf_bytes(&parties)));
+        report_warning(
+            "%s is still open for %s, and would move that money a second time; "
+            "unless the bank has its file and cannot stop it, run: concordat bank withdraw %s "
+            "%s%s",
+            first->batch, name_list_text(&names, arena),
+            m->contracts[match_contract_of(m, first->who)].name, first->batch,
+            names.count == open ? "" : arena_text(arena, buf_bytes(&parties)));
     }
     return o;
 }
@@ -100,8 +100,8 @@ json_t *bank_repeated_report(const struct bank_account *a, const struct match *m
         }
     }
     if (withdrawn.count > 0) {
-        complain(EXIT_DONE, "warning: the bank has executed orders that were withdrawn: %s",
-                 name_list_text(&withdrawn, arena));
+        report_warning("the bank has executed orders that were withdrawn: %s",
+                       name_list_text(&withdrawn, arena));
         for (const struct match_order *o = m->orders; o < m->orders + m->order_count;) {
             o = warn_of_batch(a, m, o, &executed, ids);
         }

@@ -110,11 +110,10 @@ static json_t *report_doubles(struct report *u)
         json_t *j = booking_json(u->books, &d->booking);
         json_set_text(j, "also_for", d->other);
         json_array_append_new(all, j);
-        complain(EXIT_DONE,
-                 "warning: the entry %s of %s is booked for both %s and %s; if it is one payment, "
-                 "import its statement again for both contracts",
-                 d->booking.ref, bank_tables_day(u->books, d->booking.day), d->booking.who,
-                 d->other);
+        report_warning("the entry %s of %s is booked for both %s and %s; if it is one payment, "
+                       "import its statement again for both contracts",
+                       d->booking.ref, bank_tables_day(u->books, d->booking.day), d->booking.who,
+                       d->other);
     }
     return all;
 }
@@ -127,11 +126,10 @@ static json_t *report_not_skipped(const struct match *m)
         const char *ref = m->words[i].ref;
         if (m->words[i].stays_booked) {
             json_array_append_new(refs, json_string(ref));
-            complain(EXIT_DONE,
-                     "warning: --skip '%s' changes nothing, because that payment is already "
-                     "booked; to take it out, give --undo '%s' instead, or move it with "
-                     "--assign '%s=WHO'",
-                     ref, ref, ref);
+            report_warning("--skip '%s' changes nothing, because that payment is already "
+                           "booked; to take it out, give --undo '%s' instead, or move it with "
+                           "--assign '%s=WHO'",
+                           ref, ref, ref);
         }
     }
     return refs;
@@ -143,11 +141,10 @@ static json_t *report_skipped_earlier(struct report *u)
     for (size_t i = 0; i < u->of.match->skipped_earlier_count; i++) {
         const struct match_booking *k = &u->of.match->skipped_earlier[i];
         json_array_append_new(all, booking_json(u->books, k));
-        complain(EXIT_DONE,
-                 "note: the entry %s of %s, %s, is not booked, because an earlier import had "
-                 "--skip or --undo for it; to book it, give --assign '%s=WHO'",
-                 k->ref, bank_tables_day(u->books, k->day), bank_tables_amount(u->books, k->cents),
-                 k->ref);
+        report_note("the entry %s of %s, %s, is not booked, because an earlier import had "
+                    "--skip or --undo for it; to book it, give --assign '%s=WHO'",
+                    k->ref, bank_tables_day(u->books, k->day),
+                    bank_tables_amount(u->books, k->cents), k->ref);
     }
     return all;
 }
@@ -158,12 +155,11 @@ static json_t *report_superfluous(const struct match *m)
     for (const struct match_word *w = m->words; w < m->words + m->word_count; w++) {
         if (w->superfluous) {
             json_array_append_new(refs, json_string(w->ref));
-            complain(EXIT_DONE,
-                     "warning: %s changes nothing for '%s', because that payment is already booked",
-                     w->to != NULL        ? "--assign"
-                     : w->share_count > 0 ? "--split"
-                                          : "--distinct",
-                     w->ref);
+            report_warning("%s changes nothing for '%s', because that payment is already booked",
+                           w->to != NULL        ? "--assign"
+                           : w->share_count > 0 ? "--split"
+                                                : "--distinct",
+                           w->ref);
         }
     }
     return refs;
@@ -178,10 +174,9 @@ static json_t *report_like_orders(struct report *u)
             const char *ref = s->assigned_as != NULL ? s->assigned_as : s->booking.ref;
             json_array_append_new(all,
                                   json_pack("{s:s,s:s}", "ref", ref, "order", s->like_order->id));
-            complain(EXIT_DONE,
-                     "warning: %s has the amount of the order %s of %s, which stays open; if it is "
-                     "that order, import its statement with --assign '%s=%s'",
-                     ref, s->like_order->id, s->booking.who, ref, s->like_order->id);
+            report_warning("%s has the amount of the order %s of %s, which stays open; if it is "
+                           "that order, import its statement with --assign '%s=%s'",
+                           ref, s->like_order->id, s->booking.who, ref, s->like_order->id);
         }
     }
     return all;
@@ -196,10 +191,9 @@ static json_t *report_before_floor(struct report *u)
         json_array_append_new(entries, booking_json(u->books, &m->expired[i]));
     }
     if (m->expired_count > 0) {
-        complain(EXIT_DONE,
-                 "entries before the retention floor %s are neither booked nor kept; their "
-                 "bookings may have been deleted",
-                 bank_tables_day(u->books, m->floor));
+        report_warning("entries before the retention floor %s are neither booked nor kept; their "
+                       "bookings may have been deleted",
+                       bank_tables_day(u->books, m->floor));
     }
     return json_pack("{s:s?,s:s,s:o}", "day",
                      m->floor == NO_DAY ? NULL : bank_tables_day(u->books, m->floor), "net",
@@ -350,9 +344,9 @@ static json_t *report_assumed(const struct match *m, bool balanced)
     json_t *refs = json_array();
     for (size_t i = 0; i < m->assumed_count && !balanced; i++) {
         json_array_append_new(refs, json_string(m->assumed[i]));
-        find_notice(&findings, NULL, bytes_text(m->assumed[i]),
-                    "counted once; if the file is filtered or covers part of a day, these may be "
-                    "further payments: import the whole day at once");
+        find_warning(&findings, NULL, bytes_text(m->assumed[i]),
+                     "counted once; if the file is filtered or covers part of a day, these may be "
+                     "further payments: import the whole day at once");
     }
     (void)findings_report(&findings);
     return refs;
@@ -386,11 +380,10 @@ static int64_t balance_difference(const struct report *u)
 static void warn_of_hidden_sum(const struct report *u)
 {
     if (u->of.account->hides_forgotten != NULL && u->last->has_balances) {
-        complain(EXIT_DONE,
-                 "warning: the balances are not compared, because this profile cannot read the sum "
-                 "of the deleted bookings; add to the read policy of %s: allow \"The sum of "
-                 "forgotten bank entries is public\" on table forgotten to everybody",
-                 u->of.account->hides_forgotten);
+        report_warning("the balances are not compared, because this profile cannot read the sum "
+                       "of the deleted bookings; add to the read policy of %s: allow \"The sum of "
+                       "forgotten bank entries is public\" on table forgotten to everybody",
+                       u->of.account->hides_forgotten);
     }
 }
 

@@ -304,10 +304,9 @@ static void warn_of_future_entries(struct bank_tables *b, const struct match *m)
         }
     }
     if (last > plausible) {
-        complain(EXIT_DONE,
-                 "warning: entries are dated in the future, up to %s; check that the file is a "
-                 "statement and not a forecast, and that day and month are not swapped",
-                 bank_tables_day(b, last));
+        report_warning("entries are dated in the future, up to %s; check that the file is a "
+                       "statement and not a forecast, and that day and month are not swapped",
+                       bank_tables_day(b, last));
     }
 }
 

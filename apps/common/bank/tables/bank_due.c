@@ -31,10 +31,9 @@ static void report(struct bank_tables *b, struct debtor *list, size_t count, int
             name_list_add(&names, list[to].who, &b->arena);
         }
         const char *due = bank_tables_day(b, list[from].due);
-        complain(EXIT_DONE,
-                 "warning: the direct debit on %s collects invoices of %s that are not due until "
-                 "%s; use --due %s, after `concordat bank withdraw` if it is already ordered",
-                 bank_tables_day(b, day), name_list_text(&names, &b->arena), due, due);
+        report_warning("the direct debit on %s collects invoices of %s that are not due until "
+                       "%s; use --due %s, after `concordat bank withdraw` if it is already ordered",
+                       bank_tables_day(b, day), name_list_text(&names, &b->arena), due, due);
     }
 }
 
@@ -225,10 +224,9 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
         ordered += transfers[i].cents;
     }
     if (ordered > balance) {
-        complain(EXIT_DONE,
-                 "warning: transfers of %s exceed the %s received and not yet paid out; check the "
-                 "account's balance before you upload them",
-                 bank_tables_amount(b, ordered), bank_tables_amount(b, balance));
+        report_warning("transfers of %s exceed the %s received and not yet paid out; check the "
+                       "account's balance before you upload them",
+                       bank_tables_amount(b, ordered), bank_tables_amount(b, balance));
         *ret = json_pack("{ss ss}", "transfers", bank_tables_amount(b, ordered), "received",
                          bank_tables_amount(b, balance));
     }

@@ -33,10 +33,10 @@ static void take_text(struct findings *losses, const struct person *p, enum peop
                       char *ret, size_t size)
 {
     if (!sepa_text(p->cells[c], ret, size) && losses != NULL) {
-        find_notice(losses, &p->at, bytes_text(p->cells[c]),
-                    "bank files have only '%s' for %s, which the bank may reject; use Latin "
-                    "letters and at most %zu characters",
-                    ret, p->cells[PEOPLE_PARTY], size - 1);
+        find_warning(losses, &p->at, bytes_text(p->cells[c]),
+                     "bank files have only '%s' for %s, which the bank may reject; use Latin "
+                     "letters and at most %zu characters",
+                     ret, p->cells[PEOPLE_PARTY], size - 1);
     }
 }
 

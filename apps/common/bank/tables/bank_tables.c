@@ -264,10 +264,8 @@ static err find_inherited_own(struct bank_tables *b)
         b->own = holders_find(&b->holders, arena_text(&b->arena, earlier.names[i]));
     }
     if (b->own != NULL) {
-        complain(
-            EXIT_DONE,
-            "warning: the list has no row for %s, so the account of her predecessor %s is used",
-            party, b->own->party);
+        report_warning("the list has no row for %s, so the account of her predecessor %s is used",
+                       party, b->own->party);
     }
     return err_ok();
 }
@@ -369,8 +367,8 @@ static err warn_if_replaced(struct bank_tables *b)
     for (size_t i = 0; i < earlier.count; i++) {
         const char *party = arena_text(&b->arena, earlier.names[i]);
         if (acts_for(&b->session.profile, party)) {
-            complain(EXIT_DONE, "warning: %s is no longer in office; %s now signs the bank orders",
-                     party, b->issuer);
+            report_warning("%s is no longer in office; %s now signs the bank orders", party,
+                           b->issuer);
         }
     }
     return err_ok();
@@ -386,9 +384,8 @@ static void warn_if_only_others_registered(struct bank_tables *b)
         bool registered = false;
         if (strcmp(party, b->issuer) != 0 &&
             !failed(issuer_list_is_registered(&b->law, party, &registered)) && registered) {
-            complain(
-                EXIT_DONE,
-                "warning: these accounts are not checked against the ledger: %s has registered "
+            report_warning(
+                "these accounts are not checked against the ledger: %s has registered "
                 "its people list, but %s has not; use `concordat directory store --register`",
                 party, b->issuer);
             return;
