@@ -108,7 +108,7 @@ class Operation:
         write_members(self.home / "members.csv", consumers, producers)
         write_readings(self.home / "readings.csv", starts, consumers, producers)
         self.run("community", "import", "prices", CONTRACT, "calendar.csv")
-        self.run("community", "import", "members", CONTRACT, "members.csv", "--register",
+        self.run("community", "import", "members", CONTRACT, "members.csv",
                  f"--arg=key_since={first}")
 
     def run(self, *words: str) -> list[Any]:

@@ -30,7 +30,7 @@ def measure(bench: Any) -> Iterator[dict[str, object]]:
     for size in SIZES:
         file = office.with_residents(size - len(office.desk.ibans))
         before = spent_ns(bench)
-        office.store("--register", file=file)
+        office.store(file=file)
         yield {"figure": "store and sign", "what": f"{size} people",
                "summary": f"{(spent_ns(bench) - before) / 1e9:.1f} CPU s, index "
                           f"{office.stored.with_suffix('.db').stat().st_size >> 20} MiB"}

@@ -63,7 +63,7 @@ def measure(clerk: Clerk) -> Iterator[dict[str, object]]:
     import play_bank  # type: ignore[import]
     office, costs = clerk.office, []
     for size in SIZES:
-        office.store("--register", file=office.with_residents(size - len(office.desk.ibans)))
+        office.store(file=office.with_residents(size - len(office.desk.ibans)))
         numbers = range(size - 100, size // 2, -size // 2 // EDITS)[:EDITS]
         began = clerk.spent_ns()
         for number in numbers:

@@ -190,7 +190,7 @@ class Story:
 
     def store_list(self, contract: str, owner: str, path: Path, *options: str) -> None:
         """Stores and registers a people list at the first gateway."""
-        self.run("directory", "store", contract, path, "--register", *options,
+        self.run("directory", "store", contract, path, *options,
                  party=owner)
 
     def invite(self, role: str, party: str, institution: str = "ville", *, hint: str) -> None:

@@ -23,7 +23,6 @@
 #include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
-    REGISTER_OPTION,
     CHECKER_OPTION,
     OVERWRITE_OPTION,
     DIRECTORY_OPTION,
@@ -145,9 +144,13 @@ static err prepare_storing(struct list_import *m, struct storing *s)
     const char *owner =
         m->facts->signer_count > 0 ? arena_text(&m->arena, m->facts->signers[0]) : "";
     TRY(folder_open(given_value(g, "directory"), m->session, m->law->name, &s->folder));
-    s->wanted = given_has(g, "register") || given_has(g, "checker");
+    s->wanted = given_has(g, "checker");
     if (!s->wanted && !s->folder.in_job && owner[0] != '\0' && has_personal_details(m)) {
-        TRY(issuer_list_is_registered(m->law, owner, &s->wanted));
+        struct succession line;
+        struct registration registration;
+        TRY(succession_find(m->law, owner, &line));
+        TRY(registration_find(m->law, &line, &registration));
+        s->wanted = registration.has_registry;
     }
     const struct list_store_request request = {.law = m->law,
                                                .folder = &s->folder,
@@ -156,7 +159,6 @@ static err prepare_storing(struct list_import *m, struct storing *s)
                                                .checker = given_value(g, "checker"),
                                                .unsent =
                                                    m->options.write_unsigned ? &s->unsent : NULL,
-                                               .registers = given_has(g, "register"),
                                                .check = m->options.check,
                                                .overwrite = given_has(g, "overwrite")};
     return s->wanted ? list_store_prepare(&request, &s->store) : err_ok();
@@ -363,10 +365,10 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "were never written.\n\n"
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
-    "With --register, and in every later import, FILE also replaces the stored people\n"
-    "list, as with `directory store`. It must then list all members.",
+    "If FILE has names or accounts, it also replaces the stored people list, as with\n"
+    "`directory store`. It must then list all members.",
     OPTIONS,
-    "  concordat community import members solar.roq members.csv --register\n"
+    "  concordat community import members solar.roq members.csv\n"
     "  concordat community import members solar.roq members.csv --same-person lea.martin\n"
     "  concordat community import members solar.roq members.csv --arg "
     "opening_day=2026-12-31\n"

@@ -406,7 +406,7 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
-    printf("  concordat community import members %s %s --register\n", contract, list);
+    printf("  concordat community import members %s %s\n", contract, list);
     printf("Add --checker PARTY if a second person may confirm changed bank accounts; you cannot\n"
            "appoint one yourself later. The web UI sees the list and the invoices only in the\n"
            "gateway's directory: set CONCORDAT_DIRECTORY to it, or store the list and issue\n"

@@ -74,7 +74,6 @@ class Community:
         self.out.mkdir()
         people.write(self.people, rows)
         self.story.run("community", "import", "members", CONTRACT, self.people,
-                       "--register",
                        party=MANAGER)
 
     def import_readings(self, source: list[str | Path]) -> None:

@@ -19,7 +19,7 @@ static const char ABOUT[] =
     "  concordat status\n"
     "  concordat community new roq --country FR\n"
     "  concordat proposal new contract roq/roq.rules\n"
-    "  concordat community import members solar.roq members.csv --register\n"
+    "  concordat community import members solar.roq members.csv\n"
     "  concordat community import readings solar.roq july.csv --points members.csv \\\n"
     "      --as roq.office\n"
     "  concordat community close solar.roq 2026-07\n"

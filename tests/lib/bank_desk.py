@@ -9,6 +9,7 @@ from typing import Any
 import contract_versions
 import pain_rules
 import play_bank
+import unregistered_list
 
 SOLAR, OWN, SUPPLIER = "solar.roquefort", "pmo.roquefort", "supplier.surplus"
 Payments = dict[str, play_bank.Payment]  # by IBAN
@@ -54,10 +55,14 @@ class Desk:
 
     def store(self, *directory: str) -> None:
         """Stores the list, unless this directory has it already."""
-        if self.stored.get(directory) != read(self.people):
+        if self.stored.get(directory) == read(self.people):
+            return
+        folder = (directory[1] if directory else
+                  os.environ.get("CONCORDAT_DIRECTORY", self.bench.lab.path("directory")))
+        if not unregistered_list.replace(self.people, folder, self.contract, self.owner):
             self.bench.run("directory", "store", self.contract, self.people, "--owner", self.owner,
-                           "--remove-missing", *directory)
-            self.stored[directory] = read(self.people)
+                           *directory)
+        self.stored[directory] = read(self.people)
 
     def run(self, command: str, *arguments: str, **options: Any) -> Any:
         if self.stores_changes:

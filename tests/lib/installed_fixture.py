@@ -83,8 +83,7 @@ class Installation:
             rows.append(f"{party};Name {i};{i} rue Haute;12250;Roquefort;FR0000000000{i};"
                         f"00000000{i};{email};{play_bank.iban('FR', i + 10 * (party == changed))}")
         path.write_text("\n".join(rows) + "\n", encoding="utf-8")
-        self.run("directory", "store", SOLAR, path, f"--owner={PARTY}",
-                 *([] if changed else ["--register"]))
+        self.run("directory", "store", SOLAR, path, f"--owner={PARTY}")
 
     def raise_level(self):
         """To the newest, below which no signed list is stored."""

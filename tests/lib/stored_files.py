@@ -131,19 +131,19 @@ def create(bench, source):
         save_tables(bench, today)
 
 
-def store_list(bench, school_account, *options):
+def store_list(bench, school_account):
     people = ((MANAGER, "Énergie citoyenne", 1), ("c01", "Léa Roux", 2),
               ("p01", "École", school_account))
     Path("members.csv").write_text("party;name;street;postcode;city;vat;register;iban\n" + "".join(
         f"{party};{name};{i} rue Haute;12250;Roquefort;FR0000000000{i};00000000{i};"
         f"{play_bank.iban('FR', account)}\n" for i, (party, name, account) in enumerate(people, 1)))
-    bench.run("directory", "store", SOLAR, "members.csv", *SIGNED, f"--owner={MANAGER}", *options)
+    bench.run("directory", "store", SOLAR, "members.csv", *SIGNED, f"--owner={MANAGER}")
 
 
 def issue(bench):
     """Since release 0.4: a registered list, an account that waits, and issued documents."""
     with contextlib.chdir(bench.lab.path("stored")):
-        store_list(bench, 3, "--register")
+        store_list(bench, 3)
         bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
                   "--member=c01", "--out", Path(bench.folder, "invoices"))
         check(pdf_hashes("signed"), "invoices are issued")
@@ -157,8 +157,7 @@ def edit_and_post(bench):
         shutil.copytree("signed", "split")
         letter = bench.json("letter", "list-waiting", SOLAR, *SPLIT)["letters"][0]["document"]
         bench.run("letter", "mark-posted", SOLAR, letter, *SPLIT)
-        bench.run("directory", "store", TRANSFER, "members.csv", *SPLIT, f"--owner={MANAGER}",
-                  "--register")
+        bench.run("directory", "store", TRANSFER, "members.csv", *SPLIT, f"--owner={MANAGER}")
         bench.run("directory", "edit", TRANSFER, "c01", "--set=street=9 rue Basse", *SPLIT,
                   f"--owner={MANAGER}")
         bench.run("proposal", "export", Path("proposal").read_text(), "--out", "local.proposal")

@@ -7,6 +7,7 @@ from datetime import date, timedelta
 import town
 
 import play_bank  # isort: skip (town sets the path)
+import unregistered_list  # isort: skip
 
 check, equal = town.harness.check, town.harness.equal
 ENERGY, MANAGER, GRID = "solar.town", "town.office", "town.grid"
@@ -54,7 +55,9 @@ class Treasurer:
             f"{MANAGER},Town,{OWN},,,{play_bank.CREDITOR}\n"
             + "".join(f"{who},Name,{iban},{',' if who == 'debtor' else f'M-{who},2026-01-15'},\n"
                       for who, iban in self.ibans.items()))
-        self.me.run("directory", "store", ENERGY, "people.csv")
+        home = self.me.home
+        if not unregistered_list.replace(home / "people.csv", home / "directory", ENERGY, MANAGER):
+            self.me.run("directory", "store", ENERGY, "people.csv")
 
     def export(self):
         """Returns the debits by member, the causes of those left out, and the file."""

@@ -144,7 +144,7 @@ class Scene:
         (role.home / "people.csv").write_text("party,name,address,iban,visible to\n" + "".join(
             f'{who},Name {who},"Weg 1, 1011 AB Dam",{IBANS[who]},{WARDS.get(who, "")}\n'
             for who in [owner, *people]))
-        role.run("directory", "store", contract, "people.csv", "--register", "--remove-missing")
+        role.run("directory", "store", contract, "people.csv", "--remove-missing")
 
     def run(self, role, *words, codes=(0,)):
         [report] = self.roles[role].lines("retention", "run", *words, codes=codes)

@@ -368,7 +368,7 @@ def bill_a_month(town):
     (office / "directory").symlink_to("/var/lib/concordat-gateway/directory")
     server.must(f"""set -e; cd /srv/roq; chown -R concordat-gateway .
         c() {{ runuser -u concordat-gateway -- concordat "$@" --profile profile.json; }}
-        c community import members solar.roq members.csv --register
+        c community import members solar.roq members.csv
         c community import readings solar.roq readings.csv --points members.csv --as roq.office
         c community close solar.roq {first:%Y-%m}
         c invoice write solar.roq {first:%Y-%m} --lang en --out bills --strict

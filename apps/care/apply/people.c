@@ -188,7 +188,6 @@ static err apply_list(struct run *r, enum care_contract contract)
     struct list l = {.run = r,
                      .what = RUN_TEXT(r, "store the people list of %s", name),
                      .request = {.owner = r->roles[ROLE_PAYER],
-                                 .registers = true,
                                  .merge = true,
                                  .keeps_stored = !given_has(r->given, "update-people")}};
     struct succession line;

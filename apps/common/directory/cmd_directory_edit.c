@@ -15,7 +15,6 @@ static const struct option OPTIONS[] = {
     {"set", "COLUMN=VALUE", "a new value; \\n is a line break", true},
     {"was", "COLUMN=VALUE", "refuse the edit if somebody has changed this value", true},
     {"new", NULL, "add her; also begins a list", false},
-    {"register", NULL, "with --new: register the list if she is the first in it", false},
     {"remove", NULL, "take her out of the list; her earlier versions stay", false},
     {"remove-meter", NULL, "take out the meter of --set; she stays", false},
     REVERT_ACCOUNT_OPTION,
@@ -50,9 +49,6 @@ static err read_options(struct directory_command *c, struct editing *x)
     const struct given *g = c->given;
     if (given_has(g, "remove") && (given_has(g, "new") || given_has(g, "set"))) {
         return err_fail(&c->session.why, ERR_INVALID, "--remove takes neither --new nor --set");
-    }
-    if (given_has(g, "register") && !given_has(g, "new")) {
-        return err_fail(&c->session.why, ERR_INVALID, "--register needs --new");
     }
     TRY(directory_command_check_party(c, g->arguments[1]));
     TRY(read_values(c, "set", &x->arena, &x->set));
@@ -123,7 +119,6 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
                                                 .removes = given_has(g, "remove"),
                                                 .dry_run = given_has(g, "dry-run"),
                                                 .reverts_account = given_has(g, "revert-account"),
-                                                .registers = given_has(g, "register"),
                                                 .removes_meter = given_has(g, "remove-meter")};
     const err e = person_edit_run(&request, &x->edit);
     const bool valid = findings_report(&x->edit.findings);

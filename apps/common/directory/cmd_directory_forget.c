@@ -9,6 +9,7 @@
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/personal_files.h"
+#include "apps/common/directory/pruned_people.h"
 #include "apps/common/retention/hold_check.h"
 #include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
@@ -95,6 +96,20 @@ static err check_circle(struct directory_command *c, const struct erasure *x)
     return err_ok();
 }
 
+/* Without an erasure mark on the ledger, the folder must keep an old file from restoring her. */
+static err remember_erasure(struct directory_command *c, const struct erasure *x,
+                            const json_t *parties)
+{
+    uint64_t now_ns = 0;
+    TRY(law_ledger_now(&c->session, &now_ns));
+    const struct pruned_people erased = {.owner = x->list.stored.owner,
+                                         .parties = parties,
+                                         .today =
+                                             registry_day(&c->law, (int64_t)(now_ns / NS_PER_S)),
+                                         .floor = INT32_MIN};
+    return pruned_people_record(&c->folder, &erased, &c->session.why);
+}
+
 static err erase(struct directory_command *c, struct erasure *x)
 {
     TRY(law_compile(&c->law));
@@ -130,7 +145,7 @@ static err erase(struct directory_command *c, struct erasure *x)
                         "no version of the list of %s in '%s' has %s", x->owner, c->folder.path,
                         x->who);
     }
-    return err_ok();
+    return x->list.registration.registered ? err_ok() : remember_erasure(c, x, parties);
 }
 
 /* ---- what remains ---- */

@@ -9,7 +9,6 @@
 
 static const struct option OPTIONS[] = {
     OWNER_OPTION,
-    REGISTER_OPTION,
     CHECKER_OPTION,
     {"dry-run", NULL, "show the changes without storing them", false},
     {"merge", NULL, "add or update the file's people, and keep all others", false},
@@ -17,7 +16,7 @@ static const struct option OPTIONS[] = {
     OVERWRITE_OPTION,
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
     REVERT_ACCOUNT_OPTION,
-    {"readmit", NULL, "accept people who were erased from this registered list", false},
+    {"readmit", NULL, "accept people who were erased from this list", false},
     UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
@@ -65,15 +64,13 @@ static err store_list(struct directory_command *c)
         .checker = given_value(g, "checker"),
         .unsent = given_has(g, "out") ? &unsent : NULL,
         .names_max = g->json ? LIST_NAMES_SHOWN_MAX : 0,
-        .registers = given_has(g, "register"),
         .check = given_has(g, "dry-run"),
         .merge = given_has(g, "merge"),
         .remove_missing = given_has(g, "remove-missing"),
         .overwrite = given_has(g, "overwrite"),
         .lost = given_has(g, "lost"),
         .reverts_accounts = given_has(g, "revert-account"),
-        /* The web UI shows the notice before anything is stored. */
-        .readmit = given_has(g, "readmit") || c->folder.in_job,
+        .readmit = given_has(g, "readmit"),
     };
     struct list_store store;
     const err e = store_and_report(c, &request, &store);
@@ -93,16 +90,16 @@ const struct command DIRECTORY_STORE = {
     1,
     1,
     "Store a people list and show what it changes\n\n"
-    "FILE replaces the owner's whole list; earlier rows are kept as versions. Once a list\n"
-    "is registered, each change is signed, and a new or changed account is paid only after\n"
-    "the checker's confirmation or seven undisputed days. The first load does not wait.\n\n"
+    "FILE replaces the owner's whole list; earlier rows are kept as versions. Each change is\n"
+    "signed in registry.directory, and a new or changed account is paid only after the\n"
+    "checker's confirmation or seven undisputed days. The first load does not wait.\n\n"
     "With --merge, people whom FILE lacks stay, and an empty cell keeps the stored value.\n"
     "So a payer can take the lists of several funders, one at a time.\n\n"
     "What `directory edit` has changed stays if FILE still has the earlier value, and so do\n"
     "the people whom it has added or removed. --overwrite makes FILE alone count.\n\n"
     "A damaged or partial file changes nothing. After an interruption, run it again.",
     OPTIONS,
-    "  concordat directory store city.care people.csv --register --checker city.audit\n"
+    "  concordat directory store city.care people.csv --checker city.audit\n"
     "  concordat directory store city.care people.xlsx --dry-run\n"
     "  concordat directory store city.care caseload-people.csv --merge\n",
     run};

@@ -47,6 +47,21 @@ static const char *iban_problem(const struct person *p)
     return p->cells[PEOPLE_IBAN][0] == '\0' ? NULL : iban_parse(p->cells[PEOPLE_IBAN], compact);
 }
 
+bool list_replaces_iban(struct list_index *index, const struct person *next)
+{
+    if (next->cells[PEOPLE_IBAN][0] == '\0') {
+        return false;
+    }
+    const struct index_versions versions = index_versions(index, next->cells[PEOPLE_PARTY]);
+    for (size_t i = 0; i < versions.count; i++) {
+        const struct person *was = &versions.rows[i].person;
+        if (was->cells[PEOPLE_IBAN][0] != '\0' && iban_problem(was) == NULL) {
+            return !committed_value_equal(was, next, PEOPLE_IBAN);
+        }
+    }
+    return false;
+}
+
 void list_check_people(const struct people *people, bool signs, struct findings *f)
 {
     for (size_t i = 0; i < people->count; i++) {
@@ -163,11 +178,11 @@ static err check_losses(struct list_store *s, size_t people_before)
 
 /* ---- the comparison ---- */
 
-static void report_erased(struct list_store *s, const struct person *p, bool needs_readmit)
+static void report_erased(struct list_store *s, const struct person *p)
 {
-    if (s->request.readmit || !needs_readmit) {
-        find_warning(&s->findings, &p->at, bytes_of(NULL, 0),
-                     "%s was erased, and this list adds her again", p->cells[PEOPLE_PARTY]);
+    if (s->request.readmit) {
+        find_note(&s->findings, &p->at, bytes_of(NULL, 0),
+                  "%s was erased, and this list adds her again", p->cells[PEOPLE_PARTY]);
     } else {
         find_fault(&s->findings, &p->at, bytes_of(NULL, 0),
                    "%s was erased; delete her row, or use `directory store --readmit`",
@@ -182,20 +197,37 @@ static err check_erased(struct list_store *s)
         const struct registry_entry *entry = s->list.entries.list[i];
         const struct person *p = entry->erased ? people_find(&s->people, entry->party) : NULL;
         if (p != NULL) {
-            report_erased(s, p, true);
+            report_erased(s, p);
         }
     }
     json_auto_t *pruned = NULL;
     const err e = pruned_people_load(s->request.folder, &pruned, why(s));
     for (size_t i = 0; i < s->people.count && json_object_size(pruned) > 0 && !failed(e); i++) {
         const char *party = s->people.list[i].cells[PEOPLE_PARTY];
-        const enum pruned_return found = pruned_people_find(pruned, &s->list.line, party);
         /* Whoever has a version again has been readmitted. */
-        if (found != PRUNED_NOT && index_versions(s->list.stored.index, party).count == 0) {
-            report_erased(s, &s->people.list[i], found == PRUNED_NEEDS_READMIT);
+        if (pruned_people_has(pruned, &s->list.line, party) &&
+            index_versions(s->list.stored.index, party).count == 0) {
+            report_erased(s, &s->people.list[i]);
         }
     }
     return failed(e) ? e : stored_list_status(&s->list.stored);
+}
+
+/* A changed IBAN must wait, and only the registry can make it. */
+static void find_replaced(struct list_store *s)
+{
+    for (size_t i = 0; i < s->people.count; i++) {
+        const struct person *p = &s->people.list[i];
+        if (!list_replaces_iban(s->list.stored.index, p)) {
+            continue;
+        }
+        json_object_set_new(s->replaced, p->cells[PEOPLE_PARTY], json_true());
+        if (!s->signs) {
+            find_fault(&s->findings, &p->at, bytes_text(p->cells[PEOPLE_PARTY]),
+                       "a changed IBAN must wait, which needs registry.directory; ask the "
+                       "institutions to deploy the template `directory`");
+        }
+    }
 }
 
 /* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
@@ -352,6 +384,9 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     }
     s->changes = list_changes_find(before, &s->people, s->lost);
     s->shared = shared_accounts_find(&s->people);
+    if (!s->list.registration.registered && !s->first) {
+        find_replaced(s);
+    }
     TRY(check_erased(s));
     list_check_people(&s->people, s->signs, &s->findings);
     if (s->request.merge) { /* after the checks, which name the lines of the given file */
@@ -376,7 +411,9 @@ static err check_checker(const struct list_store *s)
         return err_ok();
     }
     if (!s->signs) {
-        return err_fail(why(s), ERR_INVALID, "--checker needs --register");
+        return err_fail(why(s), ERR_DENIED,
+                        "--checker needs " REGISTRY_CONTRACT ", which this ledger lacks; ask the "
+                        "institutions to deploy the template `directory`");
     }
     if (!name_party_valid(bytes_text(checker)) || strcmp(checker, s->request.owner) == 0) {
         return err_fail(why(s), ERR_INVALID, "--checker must be a party other than the owner");
@@ -396,7 +433,7 @@ static err open_current(struct list_store *s)
         TRY(folder_lock(r->folder, why(s)));
     }
     TRY(in_force_find(r->law, r->folder, r->owner, &s->list));
-    s->signs = r->registers || s->list.registration.registered;
+    s->signs = s->list.registration.has_registry;
     TRY(check_checker(s));
     if (s->signs && !r->check) {
         TRY(level_require_current(r->law->session));
@@ -413,8 +450,10 @@ static err open_current(struct list_store *s)
 
 err list_store_prepare(const struct list_store_request *request, struct list_store *ret)
 {
-    *ret =
-        (struct list_store){.request = *request, .lost = json_object(), .reverted = json_array()};
+    *ret = (struct list_store){.request = *request,
+                               .lost = json_object(),
+                               .reverted = json_array(),
+                               .replaced = json_object()};
     ret->upload = (struct edits_upload){
         .is_partial = request->merge, .findings = &ret->findings, .kept = json_array()};
     buf_init(&ret->content, (size_t)2 * STORED_LIST_BYTES_MAX);
@@ -518,21 +557,28 @@ static err add_entry(struct list_store *s, const struct person *p, int64_t *newe
     return err_ok();
 }
 
-/* The owner's entry comes last; see in_force_edition. */
-static err send_entries(struct list_store *s, json_t *items)
+static bool is_replaced(const struct list_store *s, const struct person *p)
+{
+    return json_object_get(s->replaced, p->cells[PEOPLE_PARTY]) != NULL;
+}
+
+/* Sends the entries of either those who are in `replaced` or all others. The owner's comes last;
+ * see in_force_edition. */
+static err send_entries(struct list_store *s, bool replaced, json_t *items)
 {
     const struct person *owner = people_find(&s->people, s->request.owner);
     int64_t newest = 0;
     for (size_t i = 0; i < s->people.count; i++) {
-        if (&s->people.list[i] != owner) {
-            TRY(add_entry(s, &s->people.list[i], &newest, items));
+        const struct person *p = &s->people.list[i];
+        if (p != owner && is_replaced(s, p) == replaced) {
+            TRY(add_entry(s, p, &newest, items));
         }
         TRY(send_items(s, "store", "entries", items, REGISTRY_ITEMS_MAX));
-        if ((i + 1) % PROGRESS_PEOPLE == 0 && s->request.unsent == NULL) {
+        if ((i + 1) % PROGRESS_PEOPLE == 0 && s->request.unsent == NULL && !replaced) {
             report_progress("signing: %zu of %zu people", i + 1, s->people.count);
         }
     }
-    if (owner != NULL) {
+    if (owner != NULL && is_replaced(s, owner) == replaced) {
         TRY(add_entry(s, owner, &newest, items));
     }
     return send_items(s, "store", "entries", items, 1);
@@ -556,12 +602,13 @@ static err sign(struct list_store *s, bool opens, const char *code, json_t *item
         registry_entries_done(&s->list.entries); /* they were the predecessor's */
         TRY(send_opening(s, code));
     }
-    TRY(send_entries(s, items));
+    TRY(send_entries(s, false, items));
     TRY(send_removals(s, items));
     if (opens || s->list.registration.loading) {
         TRY(sender_add(&s->writer.sender, "finish",
                        json_pack("{ss}", "list_of", s->request.law->name)));
     }
+    TRY(send_entries(s, true, items)); /* after the first load, so that these accounts wait */
     return sender_flush(&s->writer.sender);
 }
 
@@ -646,14 +693,15 @@ void list_store_print(const struct list_store *store)
     printf("people: %zu (%zu added, %zu changed, %zu removed); %s\n", store->people.count, c->added,
            c->changed, c->removed, outcome_text(store));
     if (store->signs && !store->list.registration.registered && store->request.checker == NULL) {
-        report_warning(
-            "without --checker, every changed account waits its full time. Later, only the "
-            "trustee of " REGISTRY_CONTRACT " can name one: `concordat submit " REGISTRY_CONTRACT
-            " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
-            store->request.owner, store->request.law->name);
+        report_note("without --checker, every changed account waits its full time. Later, only the "
+                    "trustee of " REGISTRY_CONTRACT
+                    " can name one: `concordat submit " REGISTRY_CONTRACT
+                    " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
+                    store->request.owner, store->request.law->name);
     }
-    if (store->list.registration.registered && !store->list.registration.loading &&
-        list_changes_waiting(c->items) != NULL) {
+    const struct registration *r = &store->list.registration;
+    const bool may_wait = (r->registered && !r->loading) || json_object_size(store->replaced) > 0;
+    if (may_wait && list_changes_waiting(c->items) != NULL) {
         printf("%s: see `concordat directory list-waiting %s`.\n", list_changes_waiting(c->items),
                store->request.law->name);
     }
@@ -682,6 +730,7 @@ void list_store_done(struct list_store *store)
     json_decref(store->shared);
     json_decref(store->lost);
     json_decref(store->reverted);
+    json_decref(store->replaced);
     json_decref(store->as_written);
     json_decref(store->edits);
     json_decref(store->kept_meters);

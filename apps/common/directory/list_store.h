@@ -1,4 +1,5 @@
-/* Replaces an owner's stored people list, and signs the changes of a registered one.
+/* Replaces an owner's stored people list, and registers it or signs its changes. Only a ledger
+ * without registry.directory leaves a list unregistered.
  *
  * Rows and salts are durable before any event is sent, and events depend only on the ledger's
  * entries. So a run that was killed can be repeated. */
@@ -11,12 +12,10 @@
 #include "apps/common/directory/registry_writer.h"
 
 /* For option tables. */
-#define REGISTER_OPTION                                                                            \
-    {"register", NULL, "sign the people list on the ledger, now and from now on", false}
 #define OVERWRITE_OPTION                                                                           \
     {"overwrite", NULL, "also undo the edits of single people that the file lacks", false}
 #define CHECKER_OPTION                                                                             \
-    {"checker", "PARTY", "with --register: who else may confirm or dispute accounts", false}
+    {"checker", "PARTY", "in the first store: who else may confirm or dispute accounts", false}
 
 enum { LIST_NAMES_SHOWN_MAX = 200000 }; /* a job's response holds them */
 
@@ -28,14 +27,14 @@ struct list_store_request {
     const char *checker;              /* or NULL */
     struct unsigned_requests *unsent; /* if NULL, requests are signed and submitted */
     size_t names_max;                 /* in the JSON report */
-    bool registers, check;
+    bool check;
     bool merge;            /* keep the people whom the file lacks; see people_merge */
     bool keeps_stored;     /* with `merge`: a stored value outranks the file's */
     bool remove_missing;   /* accept a list without most people or accounts */
     bool overwrite;        /* discard the edits of single people that the file lacks */
     bool lost;             /* accept a folder without most salts */
     bool reverts_accounts; /* see lost_change.h; `lost` includes it */
-    bool readmit;          /* an erased person only gets a notice */
+    bool readmit;          /* accept people who were erased */
 };
 
 struct list_store {
@@ -51,6 +50,7 @@ struct list_store {
     json_t *shared;
     json_t *lost;       /* see list_changes_find */
     json_t *reverted;   /* the parties whose lost account an older one replaces */
+    json_t *replaced;   /* a set: those whose IBAN in an unregistered list is replaced */
     json_t *as_written; /* the people, before roles are bound */
     json_t *edits;      /* of single people, since earlier uploads */
     struct edits_upload upload;
@@ -61,7 +61,10 @@ struct list_store {
 /* Fails with DENIED unless the contract version in force names `owner`. */
 err list_check_owner(const struct law *law, const char *owner) ERR_MUST_USE;
 
-/* An invalid IBAN is an error if the list is to be signed, and otherwise a notice. */
+/* Whether `next` has another IBAN than the last valid one in her versions. */
+bool list_replaces_iban(struct list_index *index, const struct person *next);
+
+/* An invalid IBAN is an error if the list is to be signed, and otherwise a warning. */
 void list_check_people(const struct people *people, bool signs, struct findings *f);
 
 /* If `next` replaces an IBAN that still waits or is disputed, marks the person's row in `target`,

@@ -59,7 +59,8 @@ static err open_list(struct person_edit *e)
     if (!e->list.registration.registered) {
         TRY(stored_list_refresh(stored));
         /* A first edit that was never signed has left a list without anybody. */
-        e->opens = r->registers && (!stored->has_file || index_source(stored->index).people == 0);
+        e->opens = r->adds && e->list.registration.has_registry &&
+                   (!stored->has_file || index_source(stored->index).people == 0);
         return err_ok();
     }
     if (!stored->is_indexed || e->list.registration.loading) {
@@ -558,6 +559,24 @@ static err store_unregistered(struct person_edit *e)
     return stored_list_save(&e->list.stored);
 }
 
+/* Only the registry can make a changed IBAN wait. */
+static err check_can_wait(struct person_edit *e)
+{
+    const struct registration *r = &e->list.registration;
+    if (r->registered || e->opens || e->request.removes ||
+        !list_replaces_iban(e->list.stored.index, &e->next)) {
+        return err_ok();
+    }
+    if (r->has_registry) {
+        return err_fail(why(e), ERR_CONFLICT,
+                        "a changed IBAN must wait, but this list is not registered yet; store the "
+                        "whole list once, which registers it");
+    }
+    return err_fail(why(e), ERR_CONFLICT,
+                    "a changed IBAN must wait, which needs registry.directory; ask the "
+                    "institutions to deploy the template `directory`");
+}
+
 static err store(struct person_edit *e)
 {
     if (json_array_size(e->changes) > 0) {
@@ -573,7 +592,6 @@ static err store(struct person_edit *e)
 err person_edit_run(const struct person_edit_request *request, struct person_edit *ret)
 {
     require(!(request->adds && request->removes));
-    require(request->adds || !request->registers);
     *ret =
         (struct person_edit){.request = *request, .changes = json_array(), .shared = json_array()};
     people_init(&ret->rows);
@@ -591,6 +609,7 @@ err person_edit_run(const struct person_edit_request *request, struct person_edi
     }
     find_changes(ret);
     TRY(check_lost_account(ret));
+    TRY(check_can_wait(ret));
     if (json_array_size(ret->changes) > 0) {
         TRY(find_role(ret));
     }

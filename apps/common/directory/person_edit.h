@@ -18,7 +18,6 @@ struct person_edit_request {
     const struct edit_values *was;    /* what the editor saw */
     struct unsigned_requests *unsent; /* if NULL, requests are signed and submitted */
     bool adds, removes, dry_run;
-    bool registers;       /* with `adds`: if the list has nobody yet, she is its first load */
     bool removes_meter;   /* the one of `set`, if an edit has added it */
     bool reverts_account; /* see lost_change.h */
 };

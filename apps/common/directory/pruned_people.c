@@ -38,18 +38,16 @@ err pruned_people_load(const struct folder *folder, json_t **ret, struct errtext
                           path);
 }
 
-enum pruned_return pruned_people_find(const json_t *loaded, const struct succession *owners,
-                                      const char *party)
+bool pruned_people_has(const json_t *loaded, const struct succession *owners, const char *party)
 {
-    const json_t *entry = NULL;
-    for (size_t i = 0; i < owners->count && entry == NULL; i++) {
+    for (size_t i = 0; i < owners->count; i++) {
         char key[KEY_SIZE];
         key_of(owners->parties[i], party, key);
-        entry = json_object_get(loaded, key);
+        if (json_object_get(loaded, key) != NULL) {
+            return true;
+        }
     }
-    return entry == NULL                           ? PRUNED_NOT
-           : json_get_bool(entry, "needs_readmit") ? PRUNED_NEEDS_READMIT
-                                                   : PRUNED_WARNS;
+    return false;
 }
 
 /* Returns whether anything has changed. */
@@ -68,8 +66,7 @@ static bool update(json_t *people, const struct pruned_people *pruned)
     for (size_t i = 0; i < json_array_size(pruned->parties); i++) {
         char key[KEY_SIZE];
         key_of(pruned->owner, json_string_value(json_array_get(pruned->parties, i)), key);
-        json_object_set_new(people, key,
-                            json_pack("{si sb}", "day", pruned->today, "needs_readmit", true));
+        json_object_set_new(people, key, json_pack("{si}", "day", pruned->today));
     }
     return json_array_size(pruned->parties) > 0 || json_object_size(people) != count;
 }

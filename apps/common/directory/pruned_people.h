@@ -1,5 +1,6 @@
 /* Remembers whom a pruning has erased from a list, so that an old spreadsheet does not bring her
  * back unnoticed. An erasure mark would do that, but names her on the ledger for another period.
+ * An unregistered list has no marks, so `directory forget` records its erasures here too.
  *
  * The file has a hash of owner and party for each, and nothing of her row. An entry goes when the
  * floor has passed the day of the erasure, as a mark does. */
@@ -12,9 +13,6 @@
 #include "storage/folder.h"
 
 #define PRUNED_PEOPLE_FILE "pruned.json"
-
-/* What it takes to store a pruned person again. */
-enum pruned_return { PRUNED_NOT, PRUNED_WARNS, PRUNED_NEEDS_READMIT };
 
 struct pruned_people {
     const char *owner;
@@ -30,7 +28,6 @@ err pruned_people_record(struct folder *folder, const struct pruned_people *prun
 err pruned_people_load(const struct folder *folder, json_t **ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-enum pruned_return pruned_people_find(const json_t *loaded, const struct succession *owners,
-                                      const char *party);
+bool pruned_people_has(const json_t *loaded, const struct succession *owners, const char *party);
 
 #endif

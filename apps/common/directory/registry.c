@@ -96,7 +96,8 @@ static err read_registration(const struct law *law, const char *owner, struct re
         copy_party(&rows.row, "predecessor", ret->predecessor);
     }
     const err e = rows_close(&rows);
-    return session_is_not_found(law->session, e) ? err_ok() : e;
+    ret->has_registry = !session_is_not_found(law->session, e);
+    return ret->has_registry ? e : err_ok();
 }
 
 static void add_party(struct succession *list, const char *party)

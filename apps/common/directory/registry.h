@@ -21,7 +21,8 @@ err succession_find(struct law *law, const char *party, struct succession *ret) 
 bool succession_has(const struct succession *line, const char *party);
 
 struct registration {
-    bool registered; /* otherwise the rest is zero */
+    bool has_registry; /* the ledger has the contract, so every store registers */
+    bool registered;   /* otherwise the rest is zero */
     char owner[PARTY_SIZE], checker[PARTY_SIZE], predecessor[PARTY_SIZE];
     int64_t opened_s;
     bool loading;   /* the first load is unfinished */

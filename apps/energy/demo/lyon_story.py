@@ -56,7 +56,7 @@ class Operation:
                         "producers")
         shutil.copytree(self.story.files / "lyon", self.out)
         self.run("community", "import", "prices", CONTRACT, self.out / "calendar.csv")
-        self.run("community", "import", "members", CONTRACT, self.people, "--register",
+        self.run("community", "import", "members", CONTRACT, self.people,
                  f"--arg=key_since={self.month}")
         self.story.detail("the key offers the school 40 % and the bakery 20 %, and the rest by "
                           f"rank: {short_path(self.people)}")

@@ -18,7 +18,7 @@ import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { fieldLabel, type Values } from "./fields";
 import { hasStoredList } from "./list";
-import { hasRegistry, REGISTRY } from "./registry";
+import { REGISTRY } from "./registry";
 import { type Change, translatedMessages } from "./store";
 
 /** The ledger rejects the later of two edits of one person, which then starts from the other. */
@@ -193,7 +193,6 @@ export async function editPerson(edit: Edit): Promise<Edited> {
     ...linesOption("set", set),
     ...linesOption("was", was),
     ...(edit.isNew && { new: "true" }),
-    ...(edit.isNew && (await hasRegistry()) && { register: "true" }),
     ...(edit.revertsAccount && { "revert-account": "true" }),
   });
   // Only now is the party hers: a colleague may have added somebody under it at the same time.

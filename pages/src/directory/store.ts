@@ -73,10 +73,8 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
 /** Removals need no further consent, because the preview shows them. */
 async function runStore(upload: Upload, more: Record<string, string>) {
   const { contract, file, merges, overwrites } = upload;
-  const register = `${await hasRegistry()}`;
   const options = {
     contract,
-    register,
     [merges ? "merge" : "remove-missing"]: "true",
     ...(overwrites && { overwrite: "true" }),
     ...more,

@@ -4,6 +4,7 @@ from datetime import date
 from pathlib import Path
 
 import play_bank
+import unregistered_list
 from banking.bank import Bank
 from banking.clerk import Clerk
 from care_office import ledger
@@ -85,7 +86,9 @@ class Nodes(ledger.Ledger):
         if not path.exists() or path.read_text() != people:
             path.write_text(people)
             for contract in CARE, RECOVERY:
-                payer.run("directory", "store", contract, path, "--remove-missing")
+                if not unregistered_list.replace(path, payer.home / "directory", contract,
+                                                 payer.name):
+                    payer.run("directory", "store", contract, path)
         self.town.troubled = self.repeating
 
     def export_orders(self, contract: str, due: date,

@@ -113,7 +113,7 @@ class Office:
     def import_members(self, text, options=()):
         (self.manager.home / "members.csv").write_text(text, "utf-8")
         self.manager.do("community", "import", "members", CONTRACT, "members.csv", *options,
-                        "--register", "--remove-missing")
+                        "--remove-missing")
         self.list_text = text
         self.has_adjusted = True  # opening balances
 

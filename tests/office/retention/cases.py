@@ -79,7 +79,7 @@ class Office(Institutions):
         (owner.home / "people.csv").write_text("party,name,address,vat,iban,email\n" + "".join(
             f"{who},Name {who},\"Weg 1, 1010 Wien\",ATU12345675,{play_bank.iban('AT', n)},"
             f"{who}@town.example\n" for n, who in enumerate([LIST_OWNERS[contract], *people])))
-        owner.run("directory", "store", contract, "people.csv", "--register", "--remove-missing",
+        owner.run("directory", "store", contract, "people.csv", "--remove-missing",
                   "--owner", LIST_OWNERS[contract])
 
     def empty_lists(self):

@@ -12,6 +12,7 @@ from story import Failure
 
 # isort: split
 import play_bank
+import unregistered_list
 from banking import clerk
 from banking.bank import Bank
 
@@ -222,8 +223,10 @@ class Nodes(Ledger):
             self.people)
         if self.stored != self.people.read_bytes():
             self.stored = self.people.read_bytes()
-            self.roles[ROLES["collector"]].run("directory", "store", CONTRACT, self.people,
-                                               "--directory", self.town.folder / "directory")
+            directory, collector = self.town.folder / "directory", ROLES["collector"]
+            if not unregistered_list.replace(self.people, directory, CONTRACT, collector):
+                self.roles[collector].run("directory", "store", CONTRACT, self.people,
+                                          "--directory", directory)
 
     def write(self, suffix, content=None, path=None):
         self.files += 1

@@ -83,7 +83,7 @@ export class Energy extends Office {
     }));
     Object.assign(rows.at(-1), business(2), { price: "0.10", note: "Exempt from VAT" });
     this.list = this.csv([{ "member number": "organiser", ...own, ...business(1) }, ...rows]);
-    await this.run("community", "import", "members", contract, this.list, "--register", `--checker=${this.checker}`);
+    await this.run("community", "import", "members", contract, this.list, `--checker=${this.checker}`);
   }
 
   noteTerm(account) {

@@ -160,7 +160,7 @@ export class Tax extends Office {
     });
     const parties = [OFFICE, ...this.accounts.map(({ party }) => party)];
     const list = this.csv(this.listRows().map((row, at) => ({ party: parties[at], ...row })));
-    await this.run("directory", "store", contract, list, "--register", `--checker=${CONTROLLER}`);
+    await this.run("directory", "store", contract, list, `--checker=${CONTROLLER}`);
     await town.submit([OFFICE, COUNCIL], contract, "set_rate", {
       kind: "land",
       since: newYear,

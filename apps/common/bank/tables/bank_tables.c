@@ -384,10 +384,9 @@ static void warn_if_only_others_registered(struct bank_tables *b)
         bool registered = false;
         if (strcmp(party, b->issuer) != 0 &&
             !failed(issuer_list_is_registered(&b->law, party, &registered)) && registered) {
-            report_warning(
-                "these accounts are not checked against the ledger: %s has registered "
-                "its people list, but %s has not; use `concordat directory store --register`",
-                party, b->issuer);
+            report_warning("these accounts are not checked against the ledger: %s has registered "
+                           "its people list, but %s has not; use `concordat directory store`",
+                           party, b->issuer);
             return;
         }
     }

@@ -43,7 +43,7 @@ def refused(desk: Desk, what: str, *options: str) -> None:
 def registered_by_another(desk: Desk) -> None:
     check("not checked" not in warnings(desk), "an unregistered list alone causes no warning")
     desk.bench.run("directory", "store", SOLAR, desk.people, "--owner", CHECKER,
-                   "--register", "--directory", desk.path("checker"))
+                   "--directory", desk.path("checker"))
     check(f"{CHECKER} has registered its people list, but {OWN} has not" in warnings(desk),
           "another role's registration does not pass for the exporter's")
 
@@ -145,7 +145,7 @@ def successor(desk: Desk, clock: Clock) -> None:
     check("no longer in office" in former.stderr, "the former organiser is told why")
     edit(desk.people, f"\n{OWN},", f"\n{SUCCESSOR},")
     edit(desk.people, desk.ibans[OWN], play_bank.iban("AT", 1))
-    bench.run("directory", "store", SOLAR, desk.people, "--register", profile=profile)
+    bench.run("directory", "store", SOLAR, desk.people, profile=profile)
     report = desk.export(profile=profile)
     equal((ordered(report), list(left(report, "own_waiting"))), ({"roof": -45770}, ["home"]),
           "the successor pays unchanged accounts at once, and her own account waits")
@@ -183,7 +183,7 @@ def main(bench: Any, _args: object) -> None:
     desk = open_desk(bench)
     registered_by_another(desk)
     desk.stores_changes = False
-    store(desk, "--register", "--checker", CHECKER)
+    store(desk, "--checker", CHECKER)
     unsigned_changes(desk)
     waiting(desk)
     changed_before_file(desk)

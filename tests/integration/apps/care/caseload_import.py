@@ -285,7 +285,7 @@ def people(north, south):
         equal(f.readline().strip().replace('"', "").split(";"),
               ["party", "name", "address", "postcode", "city", "visible to", "email", "iban"],
               "the people file has no care data")
-    first = store(north, "--register")
+    first = store(north)
     check(f"{north.party}.c1012" in [person["party"] for person in first["people"]],
           "it has kept the people whom later imports lacked")
     second = store(south)

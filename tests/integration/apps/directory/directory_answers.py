@@ -85,7 +85,7 @@ def unregistered_list(office: Office, terms: Terms) -> None:
 
 def earlier_contract(office: Office, terms: Terms) -> None:
     """That of release 0.5 ends the wait for a payee's key. The list has no checker."""
-    office.store("--register")
+    office.store()
     terms.wait(6)
     _, new = office.move_account("roof", 11)
     office.store()

@@ -139,12 +139,12 @@ def first_edit(office: Office) -> None:
     """A community that has no file yet."""
     deploy_community(office.bench, NEW)
     first, second = f"{NEW}.m1", f"{NEW}.m2"
-    begin(office, first, "--new", "--register", of=NEW, name="Never Signed", meter="AT100")
-    requests = begin(office, first, "--new", "--register", of=NEW, name="Ida",
+    begin(office, first, "--new", of=NEW, name="Never Signed", meter="AT100")
+    requests = begin(office, first, "--new", of=NEW, name="Ida",
                      iban=play_bank.iban("DE", 81))
     equal(len(requests), 1, "one request registers the list, also after an unsigned attempt")
     sign(office, requests)
-    edit(office, second, "--new", "--register", of=NEW, name="Max", iban=play_bank.iban("DE", 82))
+    edit(office, second, "--new", of=NEW, name="Max", iban=play_bank.iban("DE", 82))
     equal([show(office, party, of=NEW)["account"]["state"] for party in (first, second)],
           ["payable", "waiting"], "the first load ends with the first person")
     for meter in "AT101", "AT110":
@@ -301,7 +301,7 @@ def member_list(office: Office) -> None:
     sheet.write_text("Mitgliedsnummer;Vorname;Name;Straße;Nr;Zählpunkt;Preis;Farbe\n"
                      "organiser;;Club;;;;;\n1;Ida;Alt;Weg;3;AT001;;rot\n"
                      "1;Ida;Alt;Weg;3;AT002;0,10;blau\n2;Max;Bleibt;Ring;9;AT003;;grün\n", "utf-8")
-    office.json("community", "import", "members", CLUB, sheet, "--register")
+    office.json("community", "import", "members", CLUB, sheet)
     edit(office, f"{CLUB}.m1", of=CLUB, name="Ida Neu", street="Gasse 5")
     edit(office, OWN, of=CLUB, email="club@example.org")
     added = edit(office, f"{CLUB}.m3", "--new", of=CLUB, name="Eva", meter="AT004")
@@ -391,7 +391,7 @@ def main(bench: Any, _args: object) -> None:
     merged_address(office)
     numbers(office)
     shutil.rmtree(office.directory)
-    office.store("--register", "--checker", CHECKER)
+    office.store("--checker", CHECKER)
     signing(office)
     accounts(office)
     uploads(office)

@@ -14,7 +14,8 @@ import openpyxl  # type: ignore[import]
 
 import harness
 import marked_person
-from bank_desk import OWN, SOLAR
+import play_bank
+from bank_desk import OWN, SOLAR, deploy_community
 from directory_office import MEMBERS, Office
 from gateways import Gateway
 from harness import check, equal
@@ -29,17 +30,20 @@ def without_index(office: Office) -> None:
           ([OWN], ["home", OWN, "roof"], ["address", "iban", "name"]),
           "a list of 0.3.0 names her, the organiser and her supplier")
     equal(sorted(office.paid()), MEMBERS, "and accounts")
-    old, new = office.move_account("roof", 1)
+    office.edit("M-0003", "M-0033")
     shown = office.store("--dry-run")["changes"]
     equal([(c["party"], c["account"], c["fields"]) for c in shown],
-          [("roof", True, [{"field": "iban", "old": old, "new": new}])], "a change is shown")
+          [("roof", True, [{"field": "mandate", "old": "M-0003", "new": "M-0033"}])],
+          "a change is shown")
     equal(list(office.files()), [office.stored], "lookups and previews write nothing")
     equal(office.store()["changes"], shown, "storing shows the same")
     equal(office.stored.read_bytes(), office.file.read_bytes(), "the file is stored unchanged")
-    equal(office.paid()["roof"], new, "an unregistered account does not wait")
-    preview = office.export("--dry-run")
-    check(old in preview.stdout + preview.stderr, "but the bank preview names the old one")
-    check("deploy" in office.refusal(office.file, "--register", code=1), "registering is explained")
+    old, new = office.desk.ibans["roof"], play_bank.iban("DE", 1)
+    changed = office.variant(office.file.read_bytes().replace(old.encode(), new.encode()))
+    check("deploy" in office.refusal(changed, code=2), "an IBAN that cannot wait is not changed")
+    check("deploy" in office.run("directory", "edit", SOLAR, "roof", f"--set=iban={new}",
+                                 code=1).stderr, "nor by an edit")
+    equal(office.paid()["roof"], old, "so her account stays")
 
 
 def replaced_by_operator(office: Office) -> None:
@@ -95,9 +99,9 @@ def saved_again(office: Office) -> None:
     text = text.replace(iban, f"{iban[:4].lower()} {iban[4:]}").replace("é", "e\u0301")
     equal(office.store("--dry-run", file=office.variant(text.encode("utf-16")))["changes"], [],
           "order, encoding, accents, separators and spacing are no changes")
-    twice = office.file.read_bytes().replace(office.desk.ibans["bakery"].encode(), iban.encode())
+    twice = office.file.read_bytes() + f"lodger,Lodger,{iban},,,\r\n".encode()
     equal(office.store("--dry-run", file=office.variant(twice))["shared"],
-          [{"iban": iban, "parties": ["bakery", "home"]}], "a shared account is named")
+          [{"iban": iban, "parties": ["home", "lodger"]}], "a shared account is named")
     original = office.file.read_text("utf-8")
     czech = office.variant(original.replace("é", "ř").encode("cp1250"))
     check("--encoding" in office.refusal(czech, code=2), "no encoding is guessed")
@@ -224,8 +228,9 @@ def erased_from_workbook(office: Office) -> None:
     equal(office.stored.read_text("utf-8-sig").splitlines()[1:],
           ['"2";"\'+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%;1961-05-06'],
           "the other rows remain")
-    equal([c["kind"] for c in office.store("--dry-run", file=path)["changes"]], ["added"],
-          "and read the same")
+    check("--readmit" in office.refusal(path, code=2), "the old file does not restore her")
+    equal([c["kind"] for c in office.store("--dry-run", "--readmit", file=path)["changes"]],
+          ["added"], "and the other rows read the same")
     check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")
     check("-1.62" in office.run("directory", "forget", "home", "--contract", SOLAR, code=1).stderr,
           "a debt stops an erasure")
@@ -234,13 +239,25 @@ def erased_from_workbook(office: Office) -> None:
     office.run("directory", "forget", "mistyped", "--contract", SOLAR, code=1)
 
 
+def registered_later(office: Office) -> None:
+    contract = "solar.later"
+    deploy_community(office.bench, contract)
+    office.run("directory", "store", contract, office.file)
+    office.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    office.move_account("roof", 1)
+    check(office.json("directory", "store", contract, office.file)["registered"],
+          "once the ledger has the registry, storing registers")
+    equal([a["party"] for a in office.json("directory", "list-waiting", contract)["accounts"]],
+          ["roof"], "and the IBAN that this first load changes waits")
+
+
 def main(bench: Any, _args: object) -> None:
     bench.up(3, 3000, ["--gateways", "--no-pages"])
     office = Office(bench)
     office.enrol("roof", "home")
     for part in (without_index, replaced_by_operator, searched, filtered, saved_again, bad_files,
                  foreign_list, personal_export, jobs_without_index, erased_from_workbook,
-                 marked_person.check_export_and_erasure):
+                 marked_person.check_export_and_erasure, registered_later):
         part(office)
 
 

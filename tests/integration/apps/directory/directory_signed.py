@@ -44,10 +44,10 @@ def problems(report: Any) -> list[tuple[str | None, str]]:
 
 def first_load(office: Office) -> None:
     check("appoint --as" in office.run("directory", "store", SOLAR, office.file,
-                                       "--register", "--dry-run").stderr,
+                                       "--dry-run").stderr,
           "registering without a checker says how to get one")
     city = office.with_residents(4000)
-    requests = unsigned(office, "directory", "store", SOLAR, city, "--register", "--checker",
+    requests = unsigned(office, "directory", "store", SOLAR, city, "--checker",
                         CHECKER)
     sign(office, requests[:1])
     check("partly signed" in office.export(code=1).stderr, "half a first load pays nobody")
@@ -246,9 +246,8 @@ def imported_members(office: Office) -> None:
                               f"1,14000000000001,Ida,{play_bank.iban('FR', account)}\n".encode())
         return office.json("community", "import", "members", contract, file, *options)
 
-    check("directory" not in run(1, "--dry-run"), "an import stores no list by default")
     requests = Path(office.desk.path("import.jsonl"))
-    equal(run(1, "--register", "--out", requests)["directory"]["count"], 2, "--register does")
+    equal(run(1, "--out", requests)["directory"]["count"], 2, "an import stores the list")
     sign(office, requests.read_bytes().splitlines())
     later = run(2)
     equal((later["there"], later["directory"]["changed"]), (1, 1), "and so does each later import")

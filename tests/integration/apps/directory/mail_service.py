@@ -163,7 +163,7 @@ def set_up(story: Story) -> None:
     story.deploy("community", Path(harness.ROOT, "apps/energy/demo/community.yaml"),
                  effective=care.month(story, -1))
     story.run("community", "import", "members", SOLAR, members(story),
-              "--register", party=MANAGER)
+              party=MANAGER)
     mail_profile(story)
 
 
@@ -621,7 +621,7 @@ def succession(mail: Mail) -> None:
     settings: dict[str, Any] = {"contracts": [name], "state": "succession"}
     terms = Path(harness.ROOT, "apps/energy/demo/community.yaml").read_text("utf-8")
     story.deploy("community", story.write("next.yaml", terms.replace(SOLAR, name)), effective=since)
-    story.run("community", "import", "members", name, people, "--register",
+    story.run("community", "import", "members", name, people,
               party=MANAGER)
     mail.once(**settings)
     story.register(successor)

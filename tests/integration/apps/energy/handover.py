@@ -92,10 +92,10 @@ class Community:
 class HostedCommunity(Community):
     """The same through a gateway's jobs. Only the old party ever stores a list."""
 
-    def __init__(self, bench: Any, name: str, gateway: Gateway, **store: str) -> None:
+    def __init__(self, bench: Any, name: str, gateway: Gateway) -> None:
         super().__init__(bench, name)
         self.gateway = gateway
-        self.job(OLD, "directory-store", store, list=self.people)
+        self.job(OLD, "directory-store", {}, list=self.people)
 
     def sign(self, party: str, *lines: str) -> bytes:
         path = write(self.bench, "signed", "\n".join([*lines, ""]))
@@ -359,7 +359,6 @@ def main(bench: Any, _options: Any) -> None:
     old = OldCommunity(bench)
     bill_held_member(old)
     forget_after_handover(old)
-    bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
     lists = Path(bench.folder, "lists")
     lists.mkdir(0o700)
     profile = json.loads(Path(bench.lab.profile).read_text("utf-8"))
@@ -368,10 +367,12 @@ def main(bench: Any, _options: Any) -> None:
     with Gateway(bench, profile=public, desk=bench.cli, pages="none",
                  directory=str(lists)) as gateway:
         released = f"{harness.ROOT}/contracts/released/0.6/community.rules"  # upgraded by that vote
-        signed = HostedCommunity(bench, "signed", gateway, register="true")
         office = Community(bench, "office", released)
         office.run(OLD, "directory", "store", office.name, office.people)
-        hand_over(clock, [office, HostedCommunity(bench, "hosted", gateway), signed])
+        hosted = HostedCommunity(bench, "hosted", gateway)  # these two lists stay unregistered
+        bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+        signed = HostedCommunity(bench, "signed", gateway)
+        hand_over(clock, [office, hosted, signed])
         replace_list(signed, lists / signed.name)
     name_kept_roles(bench)
     follow_guide(bench)

@@ -210,7 +210,7 @@ def same_number(c: Office) -> None:
 
 def sealed(c: Office) -> None:
     c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
-    c.run("directory", "store", c.contract, c.list, "--register")
+    c.run("directory", "store", c.contract, c.list)
     c.write(NOVEMBER, "--unsigned", c.home / "seals.jsonl")
     [event] = json.loads((c.home / "seals.jsonl").read_text("utf-8"))["events"]
     equal((len(event["args"]["documents"]), c.seals()), (2, 0), "--unsigned records nothing")

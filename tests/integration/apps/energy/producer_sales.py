@@ -294,7 +294,7 @@ def backdated_departure(c):
 def erased_buyer(c):
     """She has left, and a price of her last month is corrected after she was erased."""
     c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
-    c.run("directory", "store", c.contract, c.list, "--register")
+    c.run("directory", "store", c.contract, c.list)
     c.run("letter", "write", "statement", c.contract, "--to", SCHOOL, "--lang=en",
           "--html", c.home / "hers.html")
     check("seller: Paule" in (c.home / "hers.html").read_text("utf-8"),

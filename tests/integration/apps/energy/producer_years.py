@@ -74,7 +74,7 @@ class Lyon(Community):
                  "--surplus-price=0")
         self.approve("ville")
         self.write_list()
-        self.run("community", "import", "members", self.contract, self.list, "--register")
+        self.run("community", "import", "members", self.contract, self.list)
         meters = {row["row"]["owner"]: row["key"][1] for row in self.rows("point")}
         self.submit("set_pair_price", meter=meters[Q], who=C, since=FIRST_DAY, price="0.10 EUR/kWh",
                     reason="Agreed")

@@ -79,7 +79,7 @@ class Office(Community):
         return self.bank.write(str(self.home / f"{len(self.bank.entries)}.camt"))
 
     def move(self, *options, code=0):
-        return self.run("community", "import", "members", self.new, self.list, "--register",
+        return self.run("community", "import", "members", self.new, self.list,
                         "--balances-from", self.old, *options, code=code)
 
     def debts(self, contract):
@@ -176,7 +176,7 @@ def change_account(c):
 
 def waiting_account(c):
     change_account(c)
-    c.run("directory", "store", c.old, c.list, "--register")
+    c.run("directory", "store", c.old, c.list)
     check("still waits" in c.move("--dry-run", code=2).stderr,
           "an account that waits in the old list cannot move")
 
