@@ -6,8 +6,7 @@
 #include "server/host.h"
 #include "server/parts.h"
 
-#define TURN_RENEW_NS (3 * NS_PER_S)  /* many round trips */
-#define TURN_ANSWER_NS (3 * NS_PER_S) /* a claim is repeated each second */
+#define TURN_RENEW_NS (3 * NS_PER_S) /* many round trips */
 #define TURN_WAIT_NS_MAX (NS_PER_S * 6 * 3600)
 
 static bool is_fresh(const struct node *n, uint64_t heard_ns)
@@ -95,7 +94,7 @@ static bool is_granted(struct node *n, const struct consensus_status *s)
         const bool up = report != NULL && report->id == id && is_fresh(n, report->received_ns);
         if (s->peers[i].member == CONSENSUS_VOTER && (up || said != NULL)) {
             heard++;
-            backed &= said != NULL ? backs_this_node(n, said) : waited_ns >= TURN_ANSWER_NS;
+            backed &= said != NULL && backs_this_node(n, said);
         }
     }
     return heard > s->voters / 2 && (backed || waited_ns >= TURN_WAIT_NS_MAX);

@@ -9,7 +9,6 @@
  *
  * Nobody can block the others for long:
  *   - A node that is down is not heard, and one that lacks space makes no claim.
- *   - An older release answers no claim, and is left out after TURN_ANSWER_NS. It takes no turns.
  *   - After TURN_WAIT_NS_MAX a claimant proceeds without consent, in case a node lies.
  * A holder that is cut off from the others finishes its work while one of them begins.
  *

@@ -9,8 +9,8 @@ struct changes {
     uint64_t revocations;       /* as counted in authorities.h */
 };
 
-/* Records the changes that a response announces. Older nodes do not state their epoch, so the epoch
- * of the revision `known` is assumed for them. */
+/* Records the changes that a response announces. A node states its epoch only with a changed
+ * trust list or after a recovery, so otherwise that of the revision `known` is assumed. */
 void changes_note(struct changes *c, const struct grpc_result *r, uint64_t known);
 
 #endif

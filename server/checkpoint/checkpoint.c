@@ -19,7 +19,7 @@
  * 8 times a byte of log at most, however many they have become. */
 enum { CHECKPOINT_SHARE = 8, PACE_STEPS = 8 };
 
-/* How long an added node waits for agreement on its snapshot; older releases do not take one. */
+/* How long an added node waits for agreement on its snapshot, which a busy peer may not take. */
 #define JOIN_AGREE_NS (10 * NS_PER_S)
 
 enum { BULK_THREADS = 1, CHUNK_THREADS = 1, CHUNK_JOBS_MAX = SERVE_QUEUE_MAX + FETCH_WINDOW + 2 };

@@ -7,8 +7,7 @@
  *
  * A node sends its signatures before the CHECKPOINTS frame that reports the same snapshots, and
  * links preserve order. So once a majority has reported a snapshot, its signatures are here too,
- * and compaction only waits until they are durable. Older releases report without signing, and
- * nothing waits for them. Loop thread only. */
+ * and compaction only waits until they are durable. Loop thread only. */
 #ifndef SERVER_CHECKPOINT_SIGNATURES_H
 #define SERVER_CHECKPOINT_SIGNATURES_H
 

@@ -154,7 +154,7 @@ bool clocks_refuse(const struct node *n, struct refusal *ret)
     if (!n->clocks.time.verdict.refuses) {
         return false;
     }
-    /* A reason that every release knows, and retries. */
+    /* Clients retry this reason. */
     *ret = refusal_of(REASON_NO_LEADER,
                       "the nodes' clocks disagree, so the leader cannot date the request; fix the "
                       "clock that `concordat clock show` shows to be wrong, and send it again");

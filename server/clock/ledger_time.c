@@ -494,8 +494,9 @@ static void note_objections(struct ledger_time *t)
 
 /* ---- the verdict ---- */
 
-/* The ledger time that a majority of the reachable institutions has. Releases up to 0.4 accept any
- * stamp. A node without an agreed time follows none, but still counts as reachable. */
+/* The ledger time that a majority of the reachable institutions has. A peer that has just connected
+ * agrees until it reports. A node without an agreed time follows none, but still counts as
+ * reachable. */
 static uint64_t followed_time(const struct ledger_time *t)
 {
     uint64_t times[NODES_MAX];
@@ -543,8 +544,8 @@ static void decide_stamp(struct ledger_time *t)
 }
 
 /* Beyond its own ledger time, a follower accepts what was its time a moment ago, since blocks may
- * be under way; what no clock contradicts; and a majority of older releases, which stamp by their
- * clocks. The last block is no reason, or a leader could add up small leads. */
+ * be under way; what no clock contradicts; and what a majority reports. The last block is no
+ * reason, or a leader could add up small leads. */
 static void decide_justified(struct ledger_time *t)
 {
     struct time_verdict *v = &t->verdict;
@@ -554,7 +555,7 @@ static void decide_justified(struct ledger_time *t)
         t->peak_at_ns = t->now_ns;
     }
     for (size_t i = 0; i < t->source_count; i++) {
-        if (!ledger_time_reported_by(t, i, &times[i]) && !ledger_time_clock_of(t, i, &times[i])) {
+        if (!ledger_time_reported_by(t, i, &times[i])) {
             times[i] = 0;
         }
     }

@@ -44,10 +44,10 @@ struct time_member {
     bool votes;
 };
 
-/* What a node reports to the others. Releases up to 0.4 report only their clock. */
+/* What a node reports to the others. */
 struct time_report {
     uint64_t clock_ns;     /* its wall clock */
-    uint64_t time_ns;      /* its ledger time; 0: not agreed. Release 0.5.0 always sends one */
+    uint64_t time_ns;      /* its ledger time; 0: not agreed */
     uint64_t confirmed_ns; /* the present, according to its officer; 0: no confirmation */
 };
 

@@ -11,7 +11,6 @@
 #include "ledger/trust/chain.h"
 #include "ledger/trust/confirmations.h"
 #include "ledger/trust/trust_list.h"
-#include "server/checkpoint/checkpoint_work.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
 
@@ -158,22 +157,7 @@ void attest_heads_changed(struct node *n)
 
 void attest_state_replaced(struct node *n)
 {
-    struct attest *t = n->heads.attest;
-    const struct checkpoint_paths paths = checkpoint_paths_of(n);
-    const struct checkpoint_path copy =
-        checkpoint_dir(&paths, ledger_applied_index(n->ledger), "state");
-    struct kv_options options = {.read_only = true,
-                                 .files_max = KV_READ_THROUGH_FILES,
-                                 .block_cache_bytes = CHECKPOINT_CACHE_BYTES};
-    struct kv *kv = NULL;
-    struct errtext why;
-    ledger_kv_families(&options);
-    attestations_follow(&t->all, n->ledger);
-    if (attestations_lack_link(&t->all, SIZE_MAX) &&
-        !failed(kv_open(copy.text, &options, &kv, &why))) {
-        attestations_search(&t->all, n->ledger, kv);
-        kv_close(kv);
-    }
+    attestations_follow(&n->heads.attest->all, n->ledger);
 }
 
 struct bytes attest_note(const struct node *n, enum attestation_kind kind, uint64_t key)

@@ -21,8 +21,7 @@ void attest_close(struct node *n);
 void attest_second(struct node *n);
 /* Tree head signatures may have arrived. */
 void attest_heads_changed(struct node *n);
-/* A snapshot was installed: searches its sender's tree heads, since older releases send no
- * attestations. */
+/* A snapshot was installed. The attestations that it lacks are asked of the peers. */
 void attest_state_replaced(struct node *n);
 
 /* Frames ATTESTATION_ASK and ATTESTATION. */

@@ -14,7 +14,7 @@ static uint64_t find_successor(struct node *n, const struct consensus_status *s)
     const struct consensus_peer *best = NULL;
     for (uint32_t i = 0; i < s->peer_count; i++) {
         const struct consensus_peer *p = &s->peers[i];
-        /* Older releases report no stalls, so the log must show that the peer's disk works. */
+        /* A peer reports a stall only after seconds, so the log must show that its disk works. */
         bool stores = n->progress.log_stalled ? p->match > s->stored || p->match == s->last_index
                                               : p->match >= s->commit;
         if (p->member == CONSENSUS_VOTER && stores && !progress_is_suspect(n, p->id) &&
@@ -26,7 +26,7 @@ static uint64_t find_successor(struct node *n, const struct consensus_status *s)
     return best == NULL ? 0 : best->id;
 }
 
-/* A leader of an older release does not notice its stall, but it transfers on request. */
+/* A leader may be stuck for a cause that it does not watch, but it transfers on request. */
 static void replace_stuck_leader(struct node *n, const struct consensus_status *s)
 {
     if (s->member != CONSENSUS_VOTER || !progress_is_stuck(n, s->leader) ||

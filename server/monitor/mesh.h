@@ -1,7 +1,7 @@
 /* Which voters work, and which of them reach each other.
  *
  * A node knows its own links. It learns the others' from the alarms that every node sends each
- * second, so this needs no frame of its own and covers older releases. Loop thread only. */
+ * second, so this needs no frame of its own. Loop thread only. */
 #ifndef SERVER_MONITOR_MESH_H
 #define SERVER_MONITOR_MESH_H
 

@@ -2,8 +2,8 @@
  *
  * Once a second, each kind of work is sampled: is any pending, and has any completed? Counting
  * samples instead of time keeps a paused process from blaming its disk. A node reports its own
- * stall by gossip. Peers are also watched from outside, which covers older releases and unknown
- * causes. Nothing here waits for the disk. Loop thread only. */
+ * stall by gossip. Peers are also watched from outside, which covers unknown causes. Nothing
+ * here waits for the disk. Loop thread only. */
 #ifndef SERVER_MONITOR_PROGRESS_H
 #define SERVER_MONITOR_PROGRESS_H
 

@@ -475,7 +475,6 @@ void status_receive_alarms(struct node *n, uint64_t from, struct bytes frame)
     if (place != NULL && frame_alarms_read(frame, &place->said)) {
         place->id = from;
         place->received_ns = loop_now_ns(n->loop);
-        clocks_heard(n, from, place->said.clock_ns); /* older releases send no CLOCK frame */
     }
 }
 

@@ -181,7 +181,7 @@ export class Cluster implements Nodes {
 
   #noteChanges(trailer: (name: string) => string | undefined): void {
     const [stated, charter, revocations] = `${trailer("concordat-charter")}`.split(".");
-    const epoch = Number(stated) || this.#addresses.revision.epoch; // older nodes state none
+    const epoch = Number(stated) || this.#addresses.revision.epoch; // none in an unchanged ledger
     const at = (height: unknown) => ({ epoch, height: Number(height) || 0 });
     const changed = this.#changed;
     changed.nodes = latest(changed.nodes, at(trailer("concordat-nodes")));

@@ -499,24 +499,6 @@ static void a_liar_gains_nothing_from_reports_or_blocks(void **state)
     assert_near(justified(B), 0, SECOND);
 }
 
-static void older_releases_are_followed_but_do_not_vouch(void **state)
-{
-    (void)state;
-    found("abc");
-    cluster.machines[B].old_release = cluster.machines[C].old_release = true;
-    for (size_t i = 0; i < cluster.size; i++) {
-        start(i);
-    }
-    set_clock(B, YEAR);
-    set_clock(C, YEAR);
-    run(10 * SECOND);
-    assert_near(stamp(A), 0, SECOND);
-    assert_near(justified(A), YEAR, SECOND);
-    set_clock(A, YEAR);
-    run(TICK);
-    assert_near(stamp(A), YEAR, SECOND);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -552,7 +534,6 @@ int main(void)
         cmocka_unit_test(a_confirmation_expires),
         cmocka_unit_test(a_confirmation_covers_no_later_jump),
         cmocka_unit_test(a_liar_gains_nothing_from_reports_or_blocks),
-        cmocka_unit_test(older_releases_are_followed_but_do_not_vouch),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -26,7 +26,7 @@ static struct cluster {
         struct ledger_time time;
         int64_t offset_ns; /* of its wall clock */
         int64_t uptime_ns, drift_ppm;
-        bool up, stuck, suspended, old_release;
+        bool up, stuck, suspended;
         uint32_t deaf_to; /* by bit */
     } machines[SIZE_MAXIMUM];
 } cluster;
@@ -65,11 +65,7 @@ static void tell(size_t from, struct machine *to)
 {
     const struct time_report report = ledger_time_report(&cluster.machines[from].time);
     const struct time_reading reading = reading_of(to);
-    if (cluster.machines[from].old_release) {
-        ledger_time_hear_clock(&to->time, from + 1, report.clock_ns, reading.now_ns);
-    } else {
-        ledger_time_hear_report(&to->time, from + 1, &report, reading.now_ns);
-    }
+    ledger_time_hear_report(&to->time, from + 1, &report, reading.now_ns);
     ledger_time_advance(&to->time, &reading);
 }
 
