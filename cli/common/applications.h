@@ -44,9 +44,6 @@ struct applications {
     void (*offer_hold_roles)(const struct given *g, struct session *s,
                              const struct rules_program *contract, const char *path);
 
-    /* Warns if pruning would delete the history of people under a legal hold. */
-    void (*warn_of_holds)(struct session *s);
-
     /* Warns if a party that is being closed still owes or is owed money. */
     err (*warn_of_balances)(struct session *s, const char *party);
 

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "cli/common/current_level.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/proposals.h"
@@ -132,13 +133,13 @@ err history_prune_args(struct session *s, const char **ret_action, struct buf *a
     if (!given_has(s->given, "before")) {
         return err_fail(&s->why, ERR_INVALID, "give --before DATE, the first day to keep");
     }
+    TRY(level_require_current(s));
     TRY(govern_date(s, "before", false, &before_s));
     const uint64_t before_ns = before_s > 0 ? (uint64_t)before_s * NS_PER_S : 0;
     TRY(session_history(s, before_ns, &r));
     if (r->history_days == 0) {
         return err_fail(&s->why, ERR_DENIED,
-                        "this ledger keeps all history; first vote on the setting history_days, "
-                        "which needs feature level 4");
+                        "this ledger keeps all history; first vote on the setting history_days");
     }
     if (r->before.height == r->cut.height) {
         return err_fail(&s->why, ERR_DENIED, "the ledger holds no block from before %s",
@@ -154,7 +155,7 @@ err history_prune_args(struct session *s, const char **ret_action, struct buf *a
     return err_ok();
 }
 
-err history_check_vote(struct session *s, uint64_t number, bool *ret_prunes)
+err history_check_vote(struct session *s, uint64_t number)
 {
     struct list_proposals_reply *shown = NULL;
     struct history_reply *history = NULL;
@@ -163,9 +164,8 @@ err history_check_vote(struct session *s, uint64_t number, bool *ret_prunes)
     if (err_is(e, ERR_AGAIN) || err_is(e, ERR_TIMEOUT)) {
         return e; /* each further question would wait for the deadline again */
     }
-    *ret_prunes = !failed(e) && shown->proposal_count == 1 &&
-                  bytes_equal(shown->proposals[0].action, bytes_text("prune"));
-    if (!*ret_prunes) {
+    if (failed(e) || shown->proposal_count != 1 ||
+        !bytes_equal(shown->proposals[0].action, bytes_text("prune"))) {
         return err_ok(); /* the vote reports whatever is wrong with it */
     }
     const int64_t time_s = proposal_number(&shown->proposals[0], "time");

@@ -18,7 +18,7 @@ void history_print_space(const struct history_reply *r);
 err history_prune_args(struct session *s, const char **ret_action, struct buf *args) ERR_MUST_USE;
 
 /* DENIED if that proposal prunes a block which is too young by this machine's clock. The ledger's
- * own time may have jumped ahead, and never comes back. *ret_prunes: it is a pruning. */
-err history_check_vote(struct session *s, uint64_t number, bool *ret_prunes) ERR_MUST_USE;
+ * own time may have jumped ahead, and never comes back. */
+err history_check_vote(struct session *s, uint64_t number) ERR_MUST_USE;
 
 #endif

@@ -424,6 +424,10 @@ static err show_after(struct session *s, const struct submit_reply *sent, uint64
         (void)reader_language(NULL, &reader.language);
         proposal_print_current(s, &r->proposals[0], &reader);
     }
+    if (r->proposals[0].state == PROPOSAL_STATE_FAILED) {
+        report_error("proposal %llu has its votes, but could not be carried out: %.*s",
+                     (unsigned long long)*number, BYTES_ARG(r->proposals[0].why));
+    }
     return err_ok();
 }
 

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "crypto/sha256.h"
 #include "ledger/governance/govern_deed.h"
+#include "ledger/state/holds.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"
 #include "ledger/state/stored.h"
@@ -198,6 +199,22 @@ static void stub_place(struct erasing *x, const struct copy *at)
 
 /* ---- the decision ---- */
 
+/* A proposal is not checked, since one institution could then ask who is held without a trace. */
+static bool is_held(const struct deed *d, const struct erasing *x)
+{
+    if (d->trial || !level_at_least(x->l, x->l->apply.head.height, LEVEL_6)) {
+        return false;
+    }
+    struct holds holds;
+    holds_init(&holds, x->l);
+    bool found = holds_cover_party(&holds, x->stub.envelope.body.on_behalf);
+    for (uint32_t i = 0; holds_exist(&holds) && !found && i < x->erasure.events; i++) {
+        found = holds_cover_record(&holds, &x->stub.records[i].is);
+    }
+    holds_done(&holds);
+    return found;
+}
+
 static void judge(struct deed *d, struct erasing *x, uint64_t position)
 {
     struct stub_record named;
@@ -224,6 +241,10 @@ static void judge(struct deed *d, struct erasing *x, uint64_t position)
     } else if (!stub_suffices(x)) {
         deed_reject(d, "29.5",
                     "the rows that it wrote cannot be computed again without its arguments");
+    } else if (is_held(d, x)) {
+        deed_reject(
+            d, "29.8",
+            "the erasure is deferred by a duty to keep this request; propose it again later");
     }
 }
 

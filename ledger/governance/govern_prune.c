@@ -3,6 +3,7 @@
 
 #include "base/require.h"
 #include "ledger/governance/govern_deed.h"
+#include "ledger/governance/prune_search.h"
 
 #define SECOND_NS UINT64_C(1000000000)
 
@@ -29,9 +30,25 @@ static void check_cut(struct deed *d, struct history_cut *ret)
 }
 
 /* ["prune","34",0,height,position] */
+static void begin_sweep(struct deed *d, const struct history_cut *cut)
+{
+    d->l->history.is.cut = *cut;
+    d->l->history.is.phase = HISTORY_TRUST;
+    govern_schedule_slice(d, "prune", bytes_of(NULL, 0));
+    buf_printf(&d->effects, "[\"prune\",\"34\",0,%" PRIu64 ",%" PRIu64 "]", cut->height,
+               cut->position);
+}
+
+/* ["prune_step","34",0,"holds"] */
+static void continue_search(struct deed *d)
+{
+    govern_schedule_slice(d, "prune", bytes_of(NULL, 0));
+    buf_printf(&d->effects, "[\"prune_step\",\"34\",0,\"%s\"]", history_phase_name(HISTORY_HOLDS));
+}
+
 void govern_prune(struct deed *d)
 {
-    struct ledger_history *h = &d->l->history.is;
+    const struct ledger_history *h = &d->l->history.is;
     const int64_t height = d->numbers[ARG_HEIGHT];
     struct history_cut cut = {.height = 0};
     if (d->l->settings.next[SETTING_HISTORY_DAYS].number == 0) {
@@ -48,12 +65,32 @@ void govern_prune(struct deed *d)
     if (d->clause != NULL || d->trial) {
         return;
     }
-    h->cut = cut;
-    h->phase = HISTORY_TRUST;
+    buf_put_u8(&d->effects, '[');
+    if (level_at_least(d->l, d->l->apply.head.height, LEVEL_6) &&
+        prune_search_begin(d->l, cut.height)) {
+        continue_search(d);
+    } else {
+        begin_sweep(d, &cut);
+    }
+    buf_put_u8(&d->effects, ']');
     history_put(d->l);
-    govern_schedule_slice(d, "prune", bytes_of(NULL, 0));
-    buf_printf(&d->effects, "[[\"prune\",\"34\",0,%" PRIu64 ",%" PRIu64 "]]", cut.height,
-               cut.position);
+}
+
+/* ["prune_deferred","34",0] if a hold keeps records, after the effect of the cut if there is one */
+static void search_due(struct deed *d)
+{
+    const struct prune_search_result found = prune_search_slice(d->l);
+    buf_put_u8(&d->effects, '[');
+    if (!found.is_done) {
+        continue_search(d);
+    } else if (found.cut.height > d->l->history.is.cut.height) {
+        begin_sweep(d, &found.cut);
+        buf_put_text(&d->effects, found.is_deferred ? "," : "");
+    } else {
+        d->l->history.is.phase = HISTORY_IDLE;
+    }
+    buf_put_text(&d->effects, found.is_deferred ? "[\"prune_deferred\",\"34\",0]]" : "]");
+    history_put(d->l);
 }
 
 /* ["prune_step","34",0,"accounts"] */
@@ -61,6 +98,10 @@ void govern_prune_due(struct deed *d)
 {
     const enum history_phase phase = d->l->history.is.phase;
     require(phase != HISTORY_IDLE);
+    if (phase == HISTORY_HOLDS) {
+        search_due(d);
+        return;
+    }
     d->l->history.slice_due = true;
     if (phase != HISTORY_DELETE) {
         govern_schedule_slice(d, "prune", bytes_of(NULL, 0));

@@ -20,6 +20,7 @@ ledger_sources += files(
   'govern_settings.c',
   'govern_timers.c',
   'proposals.c',
+  'prune_search.c',
   'request.c',
   'voting_rule.c',
 )

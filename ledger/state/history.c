@@ -34,9 +34,9 @@ const char *history_phase_name(enum history_phase phase)
 {
     static const char *const NAMES[] = {"idle",     "trust", "flush",     "accounts",
                                         "requests", "voids", "proposals", "grants",
-                                        "parties",  "names", "delete"};
-    static_assert(sizeof NAMES / sizeof *NAMES == HISTORY_DELETE + 1, "each phase has a name");
-    require(phase <= HISTORY_DELETE);
+                                        "parties",  "names", "delete",    "holds"};
+    static_assert(sizeof NAMES / sizeof *NAMES == HISTORY_HOLDS + 1, "each phase has a name");
+    require(phase <= HISTORY_HOLDS);
     return NAMES[phase];
 }
 
@@ -228,7 +228,7 @@ static err read_with_cursor(struct kv *kv, struct ledger_history *ret, struct bu
         if (ret_cursor != NULL) {
             buf_put_bytes(ret_cursor, cursor);
         }
-        if (ret->phase > HISTORY_DELETE) {
+        if (ret->phase > HISTORY_HOLDS) {
             cursor_fail(&c);
         }
         e = entry_end(&c, reterr);

@@ -48,6 +48,7 @@ enum history_phase {
     HISTORY_PARTIES,
     HISTORY_NAMES,
     HISTORY_DELETE,
+    HISTORY_HOLDS, /* precedes all others, and the cut (ledger/governance/prune_search.h) */
 }; /* stored */
 
 struct ledger_history {

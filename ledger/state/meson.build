@@ -10,6 +10,7 @@ ledger_sources += files(
   'grants.c',
   'headkeys.c',
   'history.c',
+  'holds.c',
   'identity.c',
   'institutions.c',
   'level.c',

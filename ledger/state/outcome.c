@@ -34,6 +34,25 @@ void json_put_hex(struct buf *out, struct bytes octets)
     buf_printf(out, "\"%s\"", text);
 }
 
+bool json_next_text(struct bytes *json, struct bytes *ret)
+{
+    for (size_t at = 0; at < json->size; at++) {
+        if (json->data[at] != '"') {
+            continue;
+        }
+        const size_t from = ++at;
+        while (at < json->size && json->data[at] != '"') {
+            at += json->data[at] == '\\' ? 2 : 1;
+        }
+        if (at + 1 == json->size || (at < json->size && json->data[at + 1] != ':')) {
+            *ret = bytes_of(json->data + from, at - from);
+            *json = bytes_of(json->data + at + 1, json->size - at - 1);
+            return true;
+        }
+    }
+    return false;
+}
+
 void outcome_make(const struct outcome_form *form, struct arena *a, struct rules_out *ret)
 {
     require(form != NULL);

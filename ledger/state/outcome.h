@@ -13,6 +13,10 @@ void json_put_string(struct buf *out, struct bytes text);
 /* Appends lower-case hex in quotes. */
 void json_put_hex(struct buf *out, struct bytes octets);
 
+/* Takes the next string value off canonical JSON, with its escapes. Returns false if there is
+ * none. */
+bool json_next_text(struct bytes *json, struct bytes *ret);
+
 struct outcome_form {
     struct bytes event;
     int64_t version;

@@ -30,6 +30,7 @@ bool row_shape_of(const struct rules_program *program, struct bytes table, struc
         const struct type *key = t->row->fields[i].type;
         ret->name_first |= i == 0 && (key->kind == TYPE_STRING || key->kind == TYPE_PARTY);
         ret->time_first |= i == 0 && key->kind == TYPE_TIMESTAMP;
+        ret->by_identifier = t->key_count == 1 && key->kind == TYPE_STRING && key->words == NULL;
         ret->key_texts |= has_texts(key);
     }
     return true;

@@ -12,6 +12,7 @@ struct row_shape {
     struct bytes prefix; /* of its stored keys */
     bool name_first;     /* the first key is a string or a party */
     bool time_first;     /* the first key is a timestamp */
+    bool by_identifier;  /* its only key is a string, and no enumeration */
     bool key_texts, field_texts;
 };
 

@@ -6,6 +6,7 @@
 #include "ledger/query/successors.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/grants.h"
+#include "ledger/state/outcome.h"
 #include "rules/access/subjects.h"
 #include "server/access/contract_view.h"
 #include "server/parts.h"
@@ -76,7 +77,7 @@ static void add_key(struct search *s, const struct rules_program *program, struc
     buf_init(&json, ROW_BYTES_MAX);
     s->scan = failed(rules_key_print(program, key, &json)) || s->scan;
     struct bytes rest = buf_bytes(&json);
-    for (size_t i = 0; party_index_next_value(&rest, &value); i++) {
+    for (size_t i = 0; json_next_text(&rest, &value); i++) {
         if (component == SIZE_MAX ? party_index_holds(value) : i == component) {
             chosen = value;
         }

@@ -10,6 +10,7 @@
 #include "ledger/query/origin.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/history.h"
+#include "ledger/state/outcome.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/row_index.h"
 #include "rules/model/json_split.h"
@@ -190,7 +191,7 @@ static void add_term(struct adding *x, struct bytes scope, struct bytes text)
 
 static void add_values(struct adding *x, struct bytes json)
 {
-    for (struct bytes value; party_index_next_value(&json, &value);) {
+    for (struct bytes value; json_next_text(&json, &value);) {
         if (party_index_holds(value)) {
             add_term(x, bytes_text(""), value);
         }
@@ -202,17 +203,17 @@ static err add_effect(struct adding *x, struct bytes effect, struct errtext *ret
 {
     struct bytes kind = bytes_text("");
     struct bytes name;
-    (void)party_index_next_value(&effect, &kind);
+    (void)json_next_text(&effect, &kind);
     const bool row = bytes_equal(kind, bytes_text("del")) || bytes_equal(kind, bytes_text("put"));
-    if ((!row && !party_index_next_value(&effect, &name)) ||
-        !party_index_next_value(&effect, &name) || effect.size == 0) {
+    if ((!row && !json_next_text(&effect, &name)) || !json_next_text(&effect, &name) ||
+        effect.size == 0) {
         return err_fail(reterr, ERR_CORRUPT, "a recorded effect has no name");
     }
     add_term(x, x->record->contract, name);
     if (bytes_equal(kind, bytes_text("transfer"))) {
         effect = after(effect, 1);
         add_values(x, json_next_item(&effect));
-        (void)party_index_next_value(&effect, &name);
+        (void)json_next_text(&effect, &name);
         add_term(x, x->record->contract, name);
     }
     add_values(x, effect);

@@ -72,10 +72,6 @@ uint64_t party_index_term(struct bytes scope, struct bytes text);
 /* Whether the index holds such a value: amounts, dates and times are left out. */
 bool party_index_holds(struct bytes value);
 
-/* Takes the next string value off canonical JSON, with its escapes. Returns false if there is
- * none. */
-bool party_index_next_value(struct bytes *json, struct bytes *ret);
-
 /* Finds the first positions with that term from `from` on. Returns false if the index has failed or
  * the arena is full. */
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,

@@ -28,22 +28,3 @@ bool party_index_holds(struct bytes value)
                        (value.size == 10 || text[10] == 'T');
     return !dated && memchr(text, ' ', value.size) == NULL;
 }
-
-bool party_index_next_value(struct bytes *json, struct bytes *ret)
-{
-    for (size_t at = 0; at < json->size; at++) {
-        if (json->data[at] != '"') {
-            continue;
-        }
-        const size_t from = ++at;
-        while (at < json->size && json->data[at] != '"') {
-            at += json->data[at] == '\\' ? 2 : 1;
-        }
-        if (at + 1 == json->size || (at < json->size && json->data[at + 1] != ':')) {
-            *ret = bytes_of(json->data + from, at - from);
-            *json = bytes_of(json->data + at + 1, json->size - at - 1);
-            return true;
-        }
-    }
-    return false;
-}

@@ -115,19 +115,3 @@ err hold_list_all(struct session *s, const char *only_register, json_t *holds)
     json_decref(listing.in_registers);
     return e;
 }
-
-void hold_warn_of_pruning(struct session *s)
-{
-    const struct arena saved_arena = s->arena;
-    json_auto_t *holds = json_array();
-    arena_init(&s->arena, SESSION_ARENA);
-    if (failed(hold_list_all(s, NULL, holds))) {
-        report_warning("cannot tell whether this profile has legal holds: %s", s->why.text);
-    } else if (json_array_size(holds) > 0) {
-        report_warning("this profile has legal holds (`concordat retention holds`), and a "
-                       "pruning deletes those people's history too; first save it with `concordat "
-                       "ledger watch --party NAME --json`, or vote no");
-    }
-    arena_done(&s->arena);
-    s->arena = saved_arena;
-}

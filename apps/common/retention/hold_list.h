@@ -12,7 +12,4 @@
  * the session's arena. DENIED: the profile signs as a custodian, but does not read as one. */
 err hold_list_all(struct session *s, const char *only_register, json_t *holds) ERR_MUST_USE;
 
-/* Warns on standard error if the profile has holds, since a pruning deletes their history too. */
-void hold_warn_of_pruning(struct session *s);
-
 #endif

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 
 #include "cli/commands/governance/propose.h"
-#include "cli/common/applications.h"
 #include "cli/common/show.h"
 #include "cli/governance/history.h"
 
@@ -33,6 +32,10 @@ static void print_text(const struct history_reply *r)
     }
     printf("records   %" PRIu64 ", from position %" PRIu64 "\n", r->at.size - r->cut.position,
            r->cut.position);
+    if (bytes_equal(r->phase, bytes_text("holds"))) {
+        printf("progress  a pruning is decided, and looks for records under a legal hold\n");
+        return;
+    }
     if (r->cut.height == 0) {
         printf("pruned    nothing\n");
         return;
@@ -89,19 +92,9 @@ static const struct option PRUNE_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static err prune_args(struct session *s, const char **ret_action, struct buf *args)
-{
-    TRY(history_prune_args(s, ret_action, args));
-    const struct applications *apps = applications_of(s->given);
-    if (apps != NULL) {
-        apps->warn_of_holds(s);
-    }
-    return err_ok();
-}
-
 static int run_prune(const struct given *g)
 {
-    return propose_run(g, prune_args);
+    return propose_run(g, history_prune_args);
 }
 
 const struct command HISTORY_PRUNE = {
@@ -113,7 +106,8 @@ const struct command HISTORY_PRUNE = {
     "Deletes requests, records and postings that are older than the setting\n"
     "history_days, and parties that were closed before that date. Balances, rows and\n"
     "timers stay. Voting lasts at least 14 days, and one institution's no ends it.\n"
-    "Archive the journals of those years first. Requires feature level 4.",
+    "Archive the journals of those years first. If a record is under a legal hold, the\n"
+    "nodes keep its calendar year and all later ones.",
     PRUNE_OPTIONS,
     "  concordat history prune --before 2027-01-01 --dry-run\n"
     "  concordat history prune --before 2027-01-01 --note 'Yearly run'\n",

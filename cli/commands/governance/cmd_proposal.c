@@ -480,18 +480,14 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
     for (size_t i = 0; i < count && !failed(e); i++) {
         SCOPED(buf) args = buf_empty(256);
         int outcome = EXIT_DONE;
-        bool prunes = false;
         arena_reset(&s.arena);
         vote.number = numbers[i];
         put_vote(&vote, &args);
         const bool agrees = strcmp(vote.ballot, "yes") == 0;
-        e = agrees ? history_check_vote(&s, numbers[i], &prunes) : err_ok();
+        e = agrees ? history_check_vote(&s, numbers[i]) : err_ok();
         if (agrees && !failed(e)) {
             version_review_warn_vote(&s, numbers[i]);
             margin_change_warn_vote(&s, numbers[i]);
-        }
-        if (prunes && !failed(e) && applications_of(g) != NULL) {
-            applications_of(g)->warn_of_holds(&s);
         }
         e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
         if (count > 1 && (failed(e) || outcome != EXIT_DONE)) {

@@ -12,13 +12,13 @@ static const struct option ERASE_OPTIONS[] = {
 static err erase_args(struct session *s, const struct erase_list *list, const char **ret_action,
                       struct buf *args)
 {
+    if (!given_has(s->given, "out")) {
+        TRY(level_require_current(s));
+    }
     if (list->count == 1) {
         rules_args_put_int(args, "position", (int64_t)list->positions[0]);
         *ret_action = "erase";
         return err_ok();
-    }
-    if (!given_has(s->given, "out")) {
-        TRY(level_require_current(s));
     }
     struct buf text;
     buf_init_in(&text, &s->arena, ARGS_BYTES_MAX);
@@ -52,8 +52,9 @@ const struct command ERASURE_NEW_REQUEST = {
     "`request show` and `statement show`. Once a majority of institutions approves\n"
     "(`proposal vote`), every node deletes the arguments and evaluation details of all its\n"
     "events. Balances, rows and outcomes remain, and receipts stay valid.\n\n"
-    "From feature level 3, one proposal takes up to 1,000 positions. The requests are\n"
-    "erased in the blocks after the decision; check them with `erasure status`.\n\n"
+    "One proposal takes up to 1,000 positions. The requests are erased in the blocks\n"
+    "after the decision, except those under a legal hold; check them with `erasure\n"
+    "status`.\n\n"
     "Warning: the note is permanent and visible to everyone. Do not put personal data\n"
     "in it.",
     ERASE_OPTIONS,
@@ -96,9 +97,9 @@ const struct command ERASURE_NEW_PARTY = {
     "checks that each request in it concerns NAME. This needs an officer's\n"
     "certificate of the institution that registered NAME, but no read permission.\n"
     "Shared requests, and records that cannot be erased, are reported and kept.\n\n"
-    "One proposal takes 1,000 requests, or one below feature level 3. Repeat the\n"
-    "command after the vote: it proposes what is left. With --json, the first line\n"
-    "is the report and the second the proposal.",
+    "One proposal takes 1,000 requests. Repeat the command after the vote: it proposes\n"
+    "what is left, such as requests under a legal hold. With --json, the first line is\n"
+    "the report and the second the proposal.",
     ERASE_PARTY_OPTIONS,
     "  concordat erasure new party lea.martin lea.martin.jsonl --dry-run\n"
     "  concordat erasure new party lea.martin lea.martin.jsonl --note 'File 2026-118'\n",

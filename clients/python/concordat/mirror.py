@@ -125,7 +125,7 @@ class Mirror:
     def _cut(self) -> Message:
         """Where a new mirror begins."""
         reply = self._ledger._nodes.ask("Archive/History", {})
-        if reply.phase != "idle":  # opening balances are still moving
+        if reply.phase not in ("idle", "holds"):  # opening balances are still moving
             raise MirrorError("the ledger is being pruned",
                               "run again when `concordat history show` says that it is complete")
         return reply.cut

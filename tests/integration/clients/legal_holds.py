@@ -3,7 +3,6 @@ learns of it by any way of reading."""
 import datetime
 import json
 import re
-import time
 from pathlib import Path
 
 import harness
@@ -105,11 +104,11 @@ def without_register(t):
     t.do(f"{OFFICE} {CITY}", REGISTERS, "raise_floor", dict(kind="cases", before=FLOOR))
     check("anm is unknown" in t.run(OFFICE, "retention", "hold", "anm", code=1).stderr,
           "a mistyped name is refused")
-    held = t.json(OFFICE, "retention", "hold", "keyless")
+    held = json.loads(t.run(OFFICE, "retention", "hold", "keyless", "--json", code=1).stdout)
     equal([one["contract"] for one in held["placed"]], [REGISTERS],
           "without a register, the hold is placed where the profile is a custodian")
     equal(held["unprotected"], [MANDATES], "and the other contracts are named")
-    t.run(OFFICE, "retention", "hold", "ann")
+    t.run(OFFICE, "retention", "hold", "ann", code=1)
     equal(t.rows("ann", REGISTERS, "legal_hold"), [["ann", OFFICE]], "she reads such a hold")
     t.run(OFFICE, "retention", "lift", "ann")
     equal(t.holds(OFFICE), [("keyless", REGISTERS)], "it is lifted, and the other one is listed")
@@ -120,7 +119,7 @@ def without_register(t):
 
 
 def open_register(t):
-    t.bench.raise_level()
+    t.bench.raise_to_current()
     check("contract new holds" in t.run(OFFICE, "retention", "run", "--yes", code=1).stderr,
           "nor without a register")
     deploy(t.bench, "holds", name=HOLDS, effective=FIRST_DAY,
@@ -128,18 +127,18 @@ def open_register(t):
     t.bench.run("contract", "deploy", write(t.bench, "desk.rules", DESK_RULES))
     shown = t.bench.run("contract", "show", HOLDS, "--rights").stdout
     check("Secret, even from the people that a row names" in shown, "`contract show` says so")
-    said = t.run(CITY, "retention", "hold", "bob").stderr
+    said = t.run(CITY, "retention", "hold", "bob", code=1).stderr
     check(f"--contract {REGISTERS} --uses registry.holds={HOLDS} --repair "
           f"--effective {FIRST_DAY}" in said,
-          "the warning names the upgrade of a contract that does not read the register")
+          "the error names the upgrade of a contract that does not read the register")
     equal(t.holds(CITY), [("bob", HOLDS)], "no hold is placed that he could read")
     t.run(CITY, "retention", "lift", "bob")
     equal(t.holds(CITY), [], "it is lifted")
     check(f"--contract {REGISTERS} --uses registry.holds=" in yearly_waits(t, CITY),
           "a run names the upgrade too, also while the register is empty")
     equal(len(t.rows(OFFICE, REGISTERS, "doubt")), 3, "and deletes nothing there")
-    t.bench.run("proposal", "new", "upgrades", "care-office", "--uses=registry.holds", "--repair",
-                f"--effective={FIRST_DAY}")
+    for template in "care-office", "mandates":
+        t.bench.run("proposal", "new", "upgrades", template, "--repair", f"--effective={FIRST_DAY}")
 
 
 def place(t):
@@ -294,26 +293,21 @@ def successor(t):
     equal(t.holds("heir"), [], "and lifts them")
 
 
-def pruning(t):
-    """The office still holds `keyless`."""
-    def vote(number, profile=None):
-        return t.bench.run("proposal", "vote", str(number), "yes", keys["energie"], profile=profile)
+def erasure(t):
+    """The office holds `ann`."""
+    def greeting(who):
+        t.do(CITY, DESK, "greet", dict(who=who, old=False))
+        return str(t.watch(CITY, DESK)[-1].position)
 
-    def propose(*words):
-        done = t.bench.run(*words, keys["ville"], "--json", profile=t.profiles[OFFICE])
-        return json.loads(done.stdout.splitlines()[-1])["proposal"]["number"], done.stderr
+    def is_erased(position):
+        return t.bench.run("erasure", "status", position, code=(0, 1)).returncode == 0
 
-    keys = {name: f"--key={name}={t.bench.lab.path(path)}"
-            for name, path in t.profile["governance"].items()}
-    vote(propose("proposal", "new", "action", "setting_change", "--arg=name=history_days",
-                 "--arg=value=400")[0])
-    t.go(420)
-    wait_for(lambda: t.json(OFFICE, "history", "show")["history_days"], "the period is set")
-    number, said = propose("history", "prune", "--before",
-                           time.strftime("%F", time.gmtime(time.time() + 5 * 86400)))
-    check("has legal holds" in said, "`history prune` warns a profile that has holds")
-    check("has legal holds" in vote(number, t.profiles[OFFICE]).stderr, "and so does a vote")
-    check("legal holds" not in vote(number, t.profiles[CITY]).stderr, "but no other profile")
+    hers, his = greeting("ann"), greeting("bob")
+    t.bench.run("erasure", "new", "request", hers, his)
+    wait_for(lambda: is_erased(his), "a request of somebody else is erased")
+    check(not is_erased(hers), "hers is kept")
+    said = t.bench.run("erasure", "new", "request", hers, code=1)
+    check("deferred" in said.stdout + said.stderr, "and the institutions learn only that")
 
 
 def main(bench, _options):
@@ -322,7 +316,7 @@ def main(bench, _options):
     open_register(t)
     reads(t, place(t))
     for step in (second_custodian, release, contracts_that_use_it, names, forget, erase_from_list,
-                 her_own_copy, successor, pruning):
+                 her_own_copy, erasure, successor):
         step(t)
     bench.wait_level()
 

@@ -1,6 +1,7 @@
 #include "tests/sim/product/check_index.h"
 
 #include "base/require.h"
+#include "ledger/state/outcome.h"
 #include "ledger/state/row_entries.h"
 #include "ledger/tables/families.h"
 #include "ledger/tables/range.h"
@@ -17,7 +18,7 @@ static void check_row(struct machine *m, struct bytes key, struct bytes row, str
     require(!failed(rules_key_print(table.program, key, &json)));
     require(!failed(rules_row_print(table.program, table.table, row, &json)));
     struct bytes rest = buf_bytes(&json);
-    for (struct bytes text; party_index_next_value(&rest, &text);) {
+    for (struct bytes text; json_next_text(&rest, &text);) {
         struct bytes found = {0};
         struct index_matches first = {.keys = &found, .limit = 1, .arena = a};
         require(

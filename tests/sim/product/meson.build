@@ -84,7 +84,7 @@ foreach name, run : {
   # Clocks jump, nodes start with old ones, and a leader lies about the time.
   'product_clocks': [['--clocks', '--level', '4', '--steps', '8000'], 1, 6, 2],
   # The same with pauses, recoveries, and erasures on small disks. Two hosts always need a recovery.
-  'product_protections': [['--clocks', '--level', '5', '--small-disks', '--nodes', '4', '--steps', '6000'], 1, 3, 1],
+  'product_protections': [['--clocks', '--level', '6', '--small-disks', '--nodes', '4', '--steps', '6000'], 1, 3, 1],
   # Hung disks, slow links and cut links.
   'product_liveness': [['--liveness', '--level', '4'], 1, 50, 5],
   # A leader ignores requests, during the other faults and after them.

@@ -41,6 +41,17 @@ static int up(void **state)
     return 0;
 }
 
+static int up_at_level_6(void **state)
+{
+    static const char *const CONTRACTS[] = {"tests/unit/ledger/bank.rules"};
+    (void)state;
+    world_open_at(&w, 6, CONTRACTS, 1);
+    world_twin(&twin, &w);
+    twin_restarts = false;
+    proposals = 0;
+    return 0;
+}
+
 static int down(void **state)
 {
     (void)state;
@@ -494,6 +505,67 @@ static void test_payments_go_on_during_the_sweep(void **state)
     ledger_sections_free(sections);
 }
 
+static void deploy_holds(void)
+{
+    const struct bytes text = world_file(&w, "tests/unit/ledger/holds.rules");
+    assert_string_equal(decide(council_majority("contract_deploy", world_args_text(&w, text))), "");
+}
+
+static void change_hold(const char *action, const char *who)
+{
+    struct plan plan = teller(action, arena_printf(&w.arena, "{\"who\":\"%s\"}", who));
+    plan.actions[0].contract = "test.holds";
+    assert_string_equal(decide(plan), "");
+}
+
+static void test_a_legal_hold_keeps_her_year_and_all_later_ones(void **state)
+{
+    (void)state;
+    deploy_holds();
+    agree("setting_change", period("400"));
+    open_account("bob");
+    const struct ledger_head earlier_year = w.head;
+    wait_days(366);
+    const struct ledger_head before_her = w.head;
+    open_account("ann");
+    const struct ledger_head end = w.head;
+    wait_days(401);
+    change_hold("place", "ann");
+    prune(end);
+    assert_int_equal(ledger_history(w.ledger)->deleted.height, earlier_year.height);
+    assert_true(earlier_year.height < before_her.height);
+    prune(end);
+    assert_int_equal(ledger_history(w.ledger)->cut.height, earlier_year.height);
+    change_hold("lift", "ann");
+    change_hold("place", "nobody");
+    prune(end);
+    assert_int_equal(ledger_history(w.ledger)->deleted.height, end.height);
+}
+
+static void test_a_hold_counts_until_the_cut_is_made(void **state)
+{
+    enum { SEVERAL_SLICES = 800 };
+    (void)state;
+    deploy_holds();
+    agree("setting_change", period("400"));
+    open_account("ann");
+    for (int i = 0; i < SEVERAL_SLICES; i++) {
+        open_account(arena_printf(&w.arena, "other%d", i));
+    }
+    const struct ledger_head end = w.head;
+    wait_days(401);
+    change_hold("place", "nobody");
+    agree("prune", cut_args(end));
+    (void)apply(NULL, 0); /* the search passes her record */
+    assert_int_equal(ledger_history(w.ledger)->phase, HISTORY_HOLDS);
+    change_hold("place", "ann");
+    while (sweeping()) {
+        (void)apply(NULL, 0);
+    }
+    assert_int_equal(ledger_history(w.ledger)->cut.height, 0);
+    assert_same_state();
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, up, down)
 
 int main(void)
@@ -507,6 +579,10 @@ int main(void)
         TEST(test_a_name_without_a_key_is_concealed_and_keeps_its_owner),
         TEST(test_the_chain_of_trust_is_kept),
         TEST(test_payments_go_on_during_the_sweep),
+        cmocka_unit_test_setup_teardown(test_a_legal_hold_keeps_her_year_and_all_later_ones,
+                                        up_at_level_6, down),
+        cmocka_unit_test_setup_teardown(test_a_hold_counts_until_the_cut_is_made, up_at_level_6,
+                                        down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -33,6 +33,14 @@ static int up(void **state)
     return 0;
 }
 
+static int up_at_level_6(void **state)
+{
+    static struct world w;
+    world_open_at(&w, 6, CONTRACTS, 2);
+    *state = &w;
+    return 0;
+}
+
 static int down(void **state)
 {
     world_close(*state);
@@ -436,6 +444,35 @@ static void test_one_decision_erases_a_list(void **state)
     assert_computed_again(w);
 }
 
+static void test_a_legal_hold_defers_what_concerns_her(void **state)
+{
+    struct world *w = *state;
+    deploy(w, world_text(w, world_file(w, "tests/unit/ledger/holds.rules")));
+    const uint64_t hers =
+        enter(w, "test.holds", "file", "{\"id\":\"c\\\"1\",\"under\":\"b1\",\"holder\":\"ann\"}");
+    const uint64_t his =
+        enter(w, "test.holds", "file", "{\"id\":\"c2\",\"under\":\"b2\",\"holder\":\"bob\"}");
+    const uint64_t by_number =
+        enter(w, "test.holds", "correct", "{\"id\":\"c\\\"1\",\"minutes\":5}");
+    const uint64_t his_by_number =
+        enter(w, "test.holds", "correct", "{\"id\":\"c2\",\"minutes\":5}");
+    (void)enter(w, "test.holds", "place", "{\"who\":\"ann\"}");
+    assert_string_equal(erase(w, hers), "29.8");
+    assert_string_equal(erase(w, by_number), "29.8");
+    assert_string_equal(erase(w, his), "");
+
+    /* The teller is named in no effect, but has sent the request. */
+    (void)enter(w, "test.holds", "place", "{\"who\":\"teller\"}");
+    assert_string_equal(erase(w, his_by_number), "29.8");
+    (void)enter(w, "test.holds", "lift", "{\"who\":\"teller\"}");
+    assert_string_equal(erase(w, his_by_number), "");
+
+    (void)enter(w, "test.holds", "lift", "{\"who\":\"ann\"}");
+    assert_string_equal(erase(w, hers), "");
+    assert_string_equal(erase(w, by_number), "");
+    assert_computed_again(w); /* which defers the same erasures, with the stubs in place */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -446,6 +483,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_the_stubs_of_a_block_are_bounded, up, down),
         cmocka_unit_test_setup_teardown(test_a_trial_counts_what_was_erased, up, down),
         cmocka_unit_test_setup_teardown(test_one_decision_erases_a_list, up, down),
+        cmocka_unit_test_setup_teardown(test_a_legal_hold_defers_what_concerns_her, up_at_level_6,
+                                        down),
         cmocka_unit_test(test_a_random_history),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
