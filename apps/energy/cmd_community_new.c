@@ -221,14 +221,14 @@ static err resolve_roles(struct setup *s)
     return resolve(s, &grid);
 }
 
-/* Settings that exist have made their choice. */
 static err add_optional_contracts(struct setup *s)
 {
     struct template_input *in = &s->input;
-    const uint32_t on = in->settings.count == 0 ? optional_contracts_available(s->given, in) : 0;
+    const uint32_t on = optional_contracts_available(s->given, in);
     for (size_t i = 0; i < in->from.optional.count; i++) {
         const char *name = in->from.optional.list[i].contract;
-        if ((on >> i & 1) != 0) {
+        if ((on >> i & 1) != 0 &&
+            template_settings_find(&in->settings, SETTING_USES, name) == NULL) {
             TRY(template_settings_put(&in->settings,
                                       setting_of(SETTING_USES, name, name, &in->arena), &s->why));
         }

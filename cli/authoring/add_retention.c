@@ -27,7 +27,8 @@ static void put_module(const struct addition *add, struct buf *out)
         "define may_forget(who: party): bool = who in custodians()\n"
         "define retention_years(kind: \"cases\"): int = keep_years\n"
         "define retention_least_days(): int = 0  // the longest that objections can take\n"
-        "include retention(signers: %s, deciders: [%s], holders: [%s]) from clause %u\n",
+        "include retention(signers: %s, deciders: [%s], holders: [%s])\n"
+        "    from clause %u with holds\n",
         add->signer, add->signer, add->signer, add->signer, add->first_clause);
 }
 
@@ -167,10 +168,10 @@ static void advise(const struct addition *add)
     report_note("your own tables lose no row yet. Give each its period or its "
                 "reason, as docs/reference/contracts/retention.md describes");
     report_note("add to its read policy: " RULES_RETENTION_ALLOW, RULES_RETENTION_PUBLIC);
-    report_note(
-        "to test it, put this line into a file of the contract's test folder: include "
-        "retention_tests(one: \"%.*s\", two: false, years: keep_years[effective]) from clause %u",
-        BYTES_ARG(add->party), add->first_clause);
+    report_note("to test it, put this line into a file of the contract's test folder: include "
+                "retention_tests(one: \"%.*s\", two: false, years: keep_years[effective]) from "
+                "clause %u with holds",
+                BYTES_ARG(add->party), add->first_clause);
 }
 
 static int add_to(const struct given *g, struct addition *add)

@@ -12,10 +12,10 @@
  *     "parties": [{"name": "enedis", "institution": "energie", "keys": ["enedis.key.pub"]}],
  *     "contracts": ["transfer.rules"], "head_interval_ms": 1000 }
  *
- * measures, officers, parties, contracts, public_reading, head_interval_ms and level may be left
- * out. head_interval_ms is how long a node waits after a signed head of the tree before it signs
- * the next, so how long a receipt takes at most: 100 to 3600000, 1000 if left out. level is 5 if
- * left out; one that is not finished needs "draft": true. Instead of the path of a certificate or
+ * measures, officers, parties, contracts, public_reading and head_interval_ms may be left out.
+ * head_interval_ms is how long a node waits after a signed head of the tree before it signs the
+ * next, so how long a receipt takes at most: 100 to 3600000, 1000 if left out.
+ * Instead of the path of a certificate or
  * public key its text may stand there ("-----BEGIN CERTIFICATE-----...", "ed25519:..."): so the
  * files of `found keys` are descriptions, too, of one institution each. */
 #ifndef CLI_GENESIS_SPEC_H

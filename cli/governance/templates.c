@@ -12,6 +12,7 @@
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_level.h"
 #include "cli/common/source_map.h"
+#include "cli/governance/optional_contracts.h"
 #include "cli/template/review.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -189,6 +190,7 @@ err template_input_open(const struct given *g, struct session *s, struct templat
         TRY(template_settings_put(
             &ret->settings, setting_of(SETTING_USES, contract, deployed, &ret->arena), reterr));
     }
+    TRY(optional_contracts_find_safeguards(s, ret, reterr));
     if (effective == NULL) {
         return err_ok();
     }
@@ -208,6 +210,7 @@ struct upgrade_request template_upgrade_request(const struct given *g,
                                                 const struct template_input *in)
 {
     return (struct upgrade_request){.changes = &in->settings,
+                                    .safeguards = &in->safeguards,
                                     .env = &in->env,
                                     .drop_pending = given_has(g, "drop-pending"),
                                     .repair = given_has(g, "repair")};

@@ -15,7 +15,7 @@
 
 #define USES_OPTION                                                                                \
     {"uses", "CONTRACT[=NAME]",                                                                    \
-     "also read this optional contract, such as registry.holds; NAME: its\n"                       \
+     "also read this optional contract, such as registry.mandates; NAME: its\n"                    \
      "name on your ledger",                                                                        \
      true}
 
@@ -31,6 +31,7 @@ struct template_input {
     uint32_t level;       /* its feature level, which can be above that of the language */
     struct contract_template from;
     struct template_settings settings;
+    struct template_settings safeguards; /* optional_contracts.h */
 };
 
 /* Fails with INVALID if the rendered read policy needs a higher feature level than the ledger

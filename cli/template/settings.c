@@ -22,6 +22,17 @@ const struct template_setting *template_settings_find(const struct template_sett
     return NULL;
 }
 
+err template_settings_complete(struct template_settings *s, const struct template_settings *more,
+                               struct errtext *reterr)
+{
+    for (size_t i = 0; i < more->count; i++) {
+        if (template_settings_find(s, more->list[i].kind, more->list[i].name) == NULL) {
+            TRY(template_settings_put(s, more->list[i], reterr));
+        }
+    }
+    return err_ok();
+}
+
 const char *template_settings_text(const struct template_settings *s, enum setting_kind kind,
                                    const char *name)
 {

@@ -64,6 +64,10 @@ void template_settings_print(const struct template_settings *s, const char *pref
 err template_settings_put(struct template_settings *s, struct template_setting setting,
                           struct errtext *reterr) ERR_MUST_USE;
 
+/* Adds those of `more` whose key is absent. Fails with LIMIT. */
+err template_settings_complete(struct template_settings *s, const struct template_settings *more,
+                               struct errtext *reterr) ERR_MUST_USE;
+
 /* The setting, or its first value; NULL if it is absent. */
 const struct template_setting *template_settings_find(const struct template_settings *s,
                                                       enum setting_kind kind, const char *name);

@@ -260,7 +260,8 @@ static err apply_changes(const struct planner *p, const struct origin *base,
         }
         TRY(template_settings_put(settings, s, p->why));
     }
-    return err_ok();
+    const struct template_settings *safeguards = p->request->safeguards;
+    return safeguards == NULL ? err_ok() : template_settings_complete(settings, safeguards, p->why);
 }
 
 /* ---- pending versions ---- */

@@ -29,7 +29,8 @@ struct version_history {
 };
 
 struct upgrade_request {
-    const struct template_settings *changes; /* including the effective date */
+    const struct template_settings *changes;    /* including the effective date */
+    const struct template_settings *safeguards; /* for versions that lack them; may be NULL */
     const struct rules_env *env;
     bool drop_pending;   /* discard the settings of pending versions from that date on */
     bool repair;         /* also replace versions that have begun */

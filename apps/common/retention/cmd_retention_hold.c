@@ -165,7 +165,7 @@ static err place_in_register(struct holding *h)
     return err_ok();
 }
 
-static err warn_if_uncovered(void *ctx, struct law *law)
+static err report_if_uncovered(void *ctx, struct law *law)
 {
     struct holding *h = ctx;
     char repair[UPGRADE_COMMAND_SIZE];
@@ -176,10 +176,9 @@ static err warn_if_uncovered(void *ctx, struct law *law)
     }
     json_array_append_new(h->unprotected, json_string(law->name));
     TRY(upgrade_command(law, h->holds.name, repair));
-    report_warning("a version of %s does not read %s. `retention run` keeps her rows there, but "
-                   "a forget_ event that is sent by hand deletes them, and a higher floor ends her "
-                   "corrections. To fix that, replace it from its first day with %s",
-                   law->name, h->holds.name, repair);
+    report_error("the hold does not cover %s, because a version of it does not read %s. Replace it "
+                 "from its first day with %s; the hold then counts there too",
+                 law->name, h->holds.name, repair);
     return err_ok();
 }
 
@@ -214,8 +213,8 @@ static err place_in_contract(void *ctx, struct law *law)
         return e;
     }
     json_array_append_new(h->unprotected, json_string(law->name));
-    report_warning("her rows in %s are not kept until one of its custodians holds her: %s",
-                   law->name, h->session.why.text);
+    report_error("her rows in %s are not kept until one of its custodians holds her: %s", law->name,
+                 h->session.why.text);
     return err_ok();
 }
 
@@ -232,12 +231,7 @@ static void report(const struct holding *h)
     if (h->given->json) {
         show_json_line(json_pack("{ss sO sO}", "who", h->who, "placed", h->placed, "unprotected",
                                  h->unprotected));
-        return;
     }
-    printf("A hold does not stop the pruning of history. Before the next one, save hers; this read "
-           "appears in her access log:\n"
-           "  concordat ledger watch --party %s --skip-pruned --json > FILE\n",
-           h->who);
 }
 
 static err hold(struct holding *h)
@@ -254,7 +248,7 @@ static err hold(struct holding *h)
     if (h->holds.found) {
         TRY(place_in_register(h));
     }
-    TRY(hold_each_contract(s, h, h->holds.found ? warn_if_uncovered : place_in_contract));
+    TRY(hold_each_contract(s, h, h->holds.found ? report_if_uncovered : place_in_contract));
     if (json_array_size(h->placed) == 0) {
         return err_fail(&s->why, ERR_DENIED,
                         "no hold was placed: no contract with a retention period has this profile "
@@ -285,9 +279,9 @@ const struct command RETENTION_HOLD = {
     "PARTY",
     1,
     1,
-    "Place a legal hold, which keeps a person's rows and files\n\n"
-    "The hold goes into the register of holds, where only you read it. A warning names\n"
-    "each contract that does not read the register. Until a ledger has the register, each\n"
+    "Place a legal hold, which keeps a person's rows, files and history\n\n"
+    "The hold goes into the register of holds, where only you read it. It exits with 1\n"
+    "if a contract does not read the register. Until a ledger has the register, each\n"
     "contract gets a hold of its own, which she can read. It is safe to run this again.",
     OPTIONS,
     "  concordat retention hold lea.martin --grounds 2027/114\n",

@@ -5,10 +5,8 @@
 
 #include <jansson.h>
 
-#include "cli/governance/templates.h"
+#include "cli/governance/optional_contracts.h"
 #include "cli/governance/version_list.h"
-
-#define HOLDS_CONTRACT "registry.holds"
 
 /* The parties that need a role, as arrays of names. */
 struct hold_seats_wanted {
@@ -27,9 +25,9 @@ err hold_seats_plan(const struct contract_versions *deployed, struct hold_seats_
                     struct template_input *in, json_t *warnings,
                     struct hold_seats_plan *ret) ERR_MUST_USE;
 
-/* For a new contract with a retention period, which was written to `path`. If it reads the ledger's
- * register, writes the register's version for its parties beside it; otherwise warns. It reports
- * on standard error, also its failures. */
+/* For a new contract with a retention period, which was written to `path`. Writes the
+ * version of the ledger's register for its parties beside it. Its failures are reported as errors,
+ * since those parties could place no hold. */
 void hold_seats_offer(const struct given *g, struct session *s,
                       const struct rules_program *contract, const char *path);
 

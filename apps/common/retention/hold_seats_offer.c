@@ -40,9 +40,9 @@ static err write_version(struct offer *o, const struct template_source *source, 
     TRY(template_check_overwrite(o->given, policy, source->policy, a, why));
     TRY(keyfile_write_public(policy, source->policy, why));
     TRY(keyfile_write_public(rules, source->text, why));
-    report_warning("%s gives its parties their roles in %s. Propose it too: concordat proposal new "
-                   "contract %s",
-                   rules, source->name, rules);
+    report_note("%s gives its parties their roles in %s. Propose it too: concordat proposal new "
+                "contract %s",
+                rules, source->name, rules);
     return err_ok();
 }
 
@@ -82,13 +82,12 @@ static err offer_seats(struct offer *o, const char *hold_register)
     return write_versions(o, plan);
 }
 
-static err offer_or_warn(struct offer *o, const struct hold_register *r)
+static err offer_if_read(struct offer *o, const struct hold_register *r)
 {
     if (!retention_reads(o->contract, r->name)) {
-        report_warning(
-            "%s does not read %s, so legal holds will not count in it, and "
-            "`retention run` will wait; add `uses: {registry.holds: %s}` to its settings",
-            o->path, r->name, r->name);
+        report_error("%s does not read %s, so legal holds would not count in it; repeat this with "
+                     "--uses " HOLDS_CONTRACT "=%s --force",
+                     o->path, r->name, r->name);
         return err_ok();
     }
     const err e = offer_seats(o, r->name);
@@ -105,9 +104,9 @@ void hold_seats_offer(const struct given *g, struct session *s,
         return;
     }
     err e = hold_register_find(s, NULL, &r);
-    e = failed(e) || !r.found ? e : offer_or_warn(&offer, &r);
+    e = failed(e) || !r.found ? e : offer_if_read(&offer, &r);
     hold_register_done(&r);
     if (failed(e)) {
-        report_warning("check its parties' roles in the register of holds: %s", s->why.text);
+        report_error("check its parties' roles in the register of holds: %s", s->why.text);
     }
 }

@@ -300,6 +300,24 @@ static err render_upgrade(const struct given *g, struct session *s, struct templ
     return e;
 }
 
+static err render_first(const struct given *g, struct session *s, struct template_input *in,
+                        struct errtext *reterr)
+{
+    const struct optional_parts *parts = &in->from.optional;
+    TRY(template_settings_complete(&in->settings, &in->safeguards, reterr));
+    for (size_t i = 0; i < parts->count; i++) {
+        const struct optional_part *part = &parts->list[i];
+        if (in->from.source.delivered && !optional_part_has_label(part) &&
+            template_settings_find(&in->settings, SETTING_USES, part->contract) == NULL) {
+            return err_fail(reterr, ERR_INVALID,
+                            "this contract is limited by %s, which the ledger lacks. Deploy that "
+                            "first, or give its name there with --uses %s=NAME",
+                            part->contract, part->contract);
+        }
+    }
+    return write_if_fitting(g, s, in, NULL, reterr);
+}
+
 static int run_with(const struct given *g, struct session *s, struct errtext *why)
 {
     struct template_input in;
@@ -309,7 +327,7 @@ static int run_with(const struct given *g, struct session *s, struct errtext *wh
     } else if (!failed(e) && given_has(g, "replaces")) {
         e = render_upgrade(g, s, &in, why);
     } else if (!failed(e)) {
-        e = write_if_fitting(g, s, &in, NULL, why);
+        e = render_first(g, s, &in, why);
     }
     template_input_close(&in);
     return failed(e) ? complain_err(e, why) : EXIT_DONE;

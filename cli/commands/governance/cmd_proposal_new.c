@@ -198,7 +198,7 @@ const struct command PROPOSAL_NEW_UPGRADES = {
     "  first=$(date -d '+2 months' +%Y-%m-01)\n"
     "  concordat proposal new upgrades community --effective $first --dry-run\n"
     "  concordat proposal new upgrades community --effective $first --settings vat.yaml\n"
-    "  concordat proposal new upgrades care --effective $first --uses registry.holds\n",
+    "  concordat proposal new upgrades care --repair --effective 2000-01-01\n",
     run_upgrades};
 
 /* ---- a read policy ---- */

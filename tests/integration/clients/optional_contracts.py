@@ -64,19 +64,19 @@ def switching_on(bench, club):
     said = bench.run("contract", "new", club, "--settings", settings, "--uses", "registry.holds",
                      "--out", f"{bench.folder}/second.rules", code=1).stderr
     check("concordat upgrade raise" in said, "also for a new contract")
-    bench.raise_level()
+    bench.raise_to_current()
     bench.wait_level()
     said = upgrade(bench, club, "2024-02-01", "--uses", "registry.holds", code=1)
     check("holds.rules" in said, "so does a missing register")
     check(SETTING not in printed(bench, club), "without a register, the setting is off")
     bench.run("contract", "deploy", new(bench, "holds", "registry.holds"))
     check(SETTING in printed(bench, club), "with one, it is on")
-    check(SETTING not in printed(bench, club, "--offline"), "offline, it is off")
+    check(SETTING in printed(bench, club, "--offline"), "offline, it is on")
     equal(schedule(bench, "club")["contracts"][0]["register"], None, "nothing reads it yet")
-    upgrade(bench, club, "2024-02-01", "--uses", "registry.holds")
+    upgrade(bench, club, "2024-02-01")
     upgrade(bench, club, "2024-03-01", "--settings", write(bench, "t.yaml", "title: Ours"))
     contract, = schedule(bench, "club")["contracts"]
-    equal((contract["version"], contract["register"]), (3, "registry.holds"), "an upgrade keeps it")
+    equal((contract["version"], contract["register"]), (3, "registry.holds"), "upgrades add and keep it")
     said = bench.run("contract", "restore", "club", "1", "--dry-run").stderr
     check("reads registry.holds, and the restored rules do not" in said, "a restoration warns")
 

@@ -279,7 +279,7 @@ def test_add_retention():
     source = read("a.rules").replace('keep loan forever "no period has been decided"\n', "")
     write("a.rules", source.replace("// keep", "keep").replace("//   ", "  ").replace("// }", "}"))
     assert "loan" not in run("check", "a.rules", "--retention").stdout
-    has(run("check", "a.rules", "--optional").stdout, '"event":"sweep_loan"')
+    has(run("check", "a.rules").stdout, '"event":"sweep_loan"')
 
 
 ADD_RETENTION = "new", "a.rules", "--add", "retention", "--signer", "office"
@@ -318,8 +318,7 @@ def test_retention_steps_of_the_manual():
         has(run("check", path).stderr, "on table hold_count to everybody")
     write("a.access", f"access 1 for version 1\n{policy}\n")
     equal(run("check", "a.rules").stderr, "")
-    edit("a.rules", "from clause 10", "from clause 10 with holds")
-    write("a.tests/a.test", re.search(r"include retention_tests.*", said)[0] + " with holds\n")
+    write("a.tests/a.test", re.search(r"include retention_tests.*", said)[0] + "\n")
     has(tested("a.rules")[-1], "retention: a hold in the register keeps her rows")
     edit("a.rules", "  of this.tenant", "  of this.tenant page 10000 batch 10000")
     has(run("check", "a.rules", code=1).stderr, "lower `page` or `batch`")

@@ -46,10 +46,6 @@ class Club(Desk):
         for part in ("bank", "--account=wallet"), ("retention",):
             bench.run("contract", "new", source, "--signer=office", "--add", *part)
         edit(source, "= keep_years\n", "= 1\n")
-        text = Path(source).read_text()
-        if "with holds" not in text:
-            Path(source).write_text(re.sub(r"(?s)(include retention\(.*?from clause \d+)",
-                                           r"\1 with holds", text, count=1))
         Path(source).with_suffix(".access").write_text(POLICY)
         contract_versions.deploy(bench, "holds", name="registry.holds", effective="2020-01-01",
                                  parties={"custodian_1": OWN})

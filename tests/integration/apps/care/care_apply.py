@@ -279,10 +279,9 @@ def a_later_tax_gets_its_roles(bench, scheme):
         return bench.run("contract", "new", "tax", "--settings", path, "--out",
                          os.path.join(scheme.folder, f"{name}.rules")).stderr
 
-    check("does not read registry.holds" in write_tax("apart"),
-          "a tax that ignores the register is warned of")
-    check("tax-holds.rules" in write_tax("tax", uses={"registry.holds": "registry.holds"}),
-          "one that reads it comes with the register's next version")
+    check("tax-holds.rules" in write_tax("tax"), "a tax comes with the register's next version")
+    check("from registry.holds" in read(os.path.join(scheme.folder, "tax.rules")).decode(),
+          "and reads the register, although its settings do not say so")
     register = read(os.path.join(scheme.folder, "tax-holds.rules")).decode()
     equal(re.findall(r'party (\w+)_\d+ *= "(treasury|audit)"', register),
           [("custodian", "treasury"), ("custodian", "audit"), ("archivist", "treasury")],
