@@ -248,8 +248,8 @@ def main(bench, args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     bench.run(*PAY)
     ops.backup("oldest")
-    bench.run("erasure", "new", "request",
-              ERASED)  # also compacts the log, so new nodes install a snapshot
+    # An erasure also compacts the log, so new nodes install a snapshot.
+    bench.run("proposal", "new", "action", "erase", f"--arg=position={ERASED}")
     bench.run("erasure", "status", ERASED, "--wait", str(PATIENCE), timeout=2 * PATIENCE)
     for i in ops.all[:2]:
         ops.rotate_governance_key(i)

@@ -24,7 +24,7 @@ timeouts = {'office_retention_history': 3600, 'separation': 3600}
 # These run again as NAME_level1 in the full tier: ledgers founded by release 0.1 have another
 # storage layout and no read access control.
 also_level1 = [
-  'audit', 'backup', 'bad_input', 'chaos_3', 'community_faults', 'decide', 'disk_faults',
+  'audit', 'backup', 'bad_input', 'chaos_3', 'decide', 'disk_faults',
   'disk_space', 'diverged', 'failover', 'governance', 'lagging_node_retry', 'lies', 'lost_disks',
   'members', 'powerloss', 'recover', 'recover_again', 'recover_plan', 'restart', 'schema', 'scrub',
   'slow_disk', 'snapshot', 'tiles', 'void_blocks',

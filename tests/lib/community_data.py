@@ -109,7 +109,7 @@ def deploy_community(bench, contract, names=tuple(POINTS), **terms):
 def import_command(bench, path, rate=0, names=tuple(POINTS), contract=CONTRACT):
     there = {name for _, values in read_wide(path) for name in values}
     late = [name for name in names if name not in there]  # they join after the days of this file
-    return [bench.cli, "community", "import", "readings", contract, path, "--as", "enedis",
+    return [bench.importer(), "community", "import", "readings", contract, path, "--as", "enedis",
             "--json", "--profile", bench.role("enedis"), *(["--rate", str(rate)] if rate else []),
             *(f"--without={name}" for name in late)]
 

@@ -117,7 +117,8 @@ class District(Town):
 
     def open_care(self, folder=f"{harness.ROOT}/contracts"):
         for name in ("mandates", "documents", "care-office", "care"):
-            self.bench.run("contract", "deploy", f"{folder}/{name}.rules")
+            self.bench.run("contract", "deploy", f"{folder}/{name}.rules",
+                           *["--no-policy"] * (self.bench.level < 3))
         self.register("ville", CITY, COURT, "kid.visser", "mother", "guardian")
         self.register("social", OFFICE, "agency")
         self.do(f"{CITY} {COURT}", MANDATES, "entitle",

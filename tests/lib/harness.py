@@ -202,9 +202,18 @@ class Bench:
     def nodes(self):
         return self.lab.nodes()
 
+    def importer(self):
+        """This release's office commands need the current level, so on a ledger that is still at
+        level 1, readings are imported with release 0.6, as its office would."""
+        if self.level > 1 or self.is_released:
+            return self.cli
+        import releases
+        return lab_module.binary(releases.released("3bda9511"), "concordat")
+
     def run(self, *arguments, code=0, timeout=120, profile=None):
         """The command with this lab's profile; its exit code must be one of code."""
-        command = [self.cli, *arguments, "--profile", profile or self.lab.profile]
+        cli = self.importer() if arguments[:2] == ("community", "import") else self.cli
+        command = [cli, *arguments, "--profile", profile or self.lab.profile]
         if self.level < 3 and arguments == ("contract", "deploy", TRANSFER_RULES):
             command.append("--no-policy")  # the tests' usual contract has one, which needs level 3
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout)
@@ -365,6 +374,10 @@ class Bench:
                     break
                 time.sleep(0.1)
         self.run("upgrade", "raise", *options)
+
+    def raise_to_current(self):
+        for _ in range(self.json("status", code=(0, 1))["level"], CURRENT_LEVEL):
+            self.raise_level()
 
     def wait_migrated(self):
         """After a raise from level 1. Until then, a call without retries may find its node paused."""

@@ -138,7 +138,7 @@ def two_years_later(t, first_debits, gift):
 
 
 def main():
-    args = town.option_parser(__doc__, level=5).parse_args()
+    args = town.option_parser(__doc__).parse_args()
     with town.founded(date(2027, 1, 4), args) as place:
         treasurer = Treasurer(place)
         two_years_later(treasurer, *first_year(treasurer))

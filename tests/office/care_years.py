@@ -20,7 +20,7 @@ from care_office.offline import Offline
 
 IMPORT_BUGS = {"corrected-list-paid": [commands.PAID_ONCE]}
 BUGS = clerk.BUGS | IMPORT_BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
-LEVEL = 5  # of the ledgers without nodes
+LEVEL = 6  # of the ledgers without nodes
 
 
 def live(place, told, args):

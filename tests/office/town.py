@@ -191,7 +191,7 @@ def founded(day, args, build=BUILD):
     town = Town(folder, build, args.verbose)
     try:
         town.go(day)
-        town.bench.level = 4 if args.prune else args.level or town.bench.level
+        town.bench.level = args.level or town.bench.level
         town.bench.up(3, election_ms=3000)
         if args.prune:
             town.keep_history(HISTORY_DAYS_MIN)
@@ -209,7 +209,7 @@ def founded(day, args, build=BUILD):
             shutil.rmtree(folder, ignore_errors=True)
 
 
-def option_parser(description: str | None, level: int) -> argparse.ArgumentParser:
+def option_parser(description: str | None, level: int | None = None) -> argparse.ArgumentParser:
     """With the options that `founded` needs."""
     options = argparse.ArgumentParser(description=description)
     options.add_argument("--verbose", action="store_true", help="print each command")

@@ -24,7 +24,6 @@ scripts += {
   'person_reads': [files('person_reads.py'), []],
   'person_reads_cost': [files('person_reads_cost.py'), []],
   'personal_data': [files('personal_data.py'), []],
-  'personal_data_level2': [files('personal_data.py'), ['--level', '2']],
   'policy_commands': [files('policy_commands.py'), []],
   'policy_oracle': [files('policy_oracle.py'), []],
   'policy_upgrade': [files('policy_upgrade.py'), []],

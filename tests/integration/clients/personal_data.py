@@ -1,4 +1,4 @@
-"""A person's export and the erasure of her requests, under strict reads or at level 2."""
+"""A person's export and the erasure of her requests."""
 import json
 import os
 import pathlib
@@ -48,7 +48,7 @@ def plan(bench, profile, party, name, *options):
                                 profile=profile).stdout.splitlines()[0])
 
 
-def contents(lines, policies):
+def contents(lines):
     check(os.stat("first").st_mode & 0o077 == 0 and "ward1" not in json.dumps(lines),
           "the file is private, and lacks the other person of a batch")
     check(having(lines, type="row", table="budget") and having(lines, type="key") and
@@ -62,8 +62,8 @@ def contents(lines, policies):
              having(lines, type="posting", family="spent"), having(lines, table="filing"),
              KIND in json.dumps(having(lines, action="submit")[0]["args"]),
              not having(lines, what="no_policies")]
-    check(all(bool(one) == policies for one in found),
-          "accounts, postings and arguments that need a policy are there, or reported missing")
+    check(all(found),
+          "accounts, postings and arguments that need a policy are there")
 
 
 def bad_files(bench, officer, lines, foreign):
@@ -113,11 +113,10 @@ def strict_erasure(d, officer, lea, claimed):
               for n in having(after, type="access_log")), "the officer's check is in her log")
 
 
-def main(bench, args):
+def main(bench, _args):
     """Subject access and erasure."""
     bench.build, bench.cli = os.path.abspath(bench.build), os.path.abspath(bench.cli)
-    policies = args.level >= 3
-    d = District(bench, strict=policies)
+    d = District(bench, strict=True)
     os.chdir(bench.folder)
     d.open_care()
     d.register("ville", LEA)
@@ -132,7 +131,7 @@ def main(bench, args):
     patiently(d.person(OFFICE), "Query/Rows", contract=CARE, place="budget")
     lea, officer = person(d, LEA, "lea"), staff(d, "ville", "dpo", "--officer")
     lines = export(bench, lea, "first")
-    contents(lines, policies)
+    contents(lines)
     equal(export(bench, lea, "first", code=2), lines, "an existing file is kept")
     report = plan(bench, officer, LEA, "first", "--dry-run")
     check(report["shared"] == [batch] and len(report["not_erasable"]) == 2,
@@ -149,14 +148,7 @@ def main(bench, args):
           "a payment is shared, and the payee's account is not exported")
     foreign, = having(his, type="record", position=other)
     bad_files(bench, officer, lines, foreign)
-    if policies:
-        strict_erasure(d, officer, lea, claimed)
-    else:
-        first = plan(bench, officer, LEA, "first")
-        bench.run("proposal", "vote", "2", "yes", profile=staff(d, "social", "voter"))
-        second = plan(bench, officer, LEA, "first", "--dry-run")
-        check(second["already_erased"] == first["erase"] and second["erase"] == first["later"][:1],
-              "at level 2 each run proposes the next request")
+    strict_erasure(d, officer, lea, claimed)
     check(having(export(bench, lea, "one", "--node", "ville"), what="access_log"),
           "missing access logs are reported")
 

@@ -199,7 +199,7 @@ def main(bench, _args):
         low = handed_over(bench, small)
         fill(bench, low, None)
         wait_no_alarm(bench, low, "disk-low")
-        if bench.level >= 3:  # which brings lists of erasures
+        if bench.level == harness.CURRENT_LEVEL:  # which the commands for erasures need
             erasure_fits(bench, small)
         short(bench, small)
         gone(bench, small)

@@ -118,8 +118,7 @@ def test(bench, _args):
     check("strict reads are off" in bench.run("status", code=(0, 1)).stdout, "status says so")
     set_timers(bench, api, 4000)
     payments_pass_a_backlog(bench, api, clock, 12004)
-    for _ in range(3, harness.CURRENT_LEVEL):
-        bench.raise_level()
+    bench.raise_to_current()
     one_vote_erases_a_list(bench, positions)
     an_untested_successor_is_reported(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"],

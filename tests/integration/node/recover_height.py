@@ -116,7 +116,7 @@ def history(case):
     wrong, position = case.pay("wrong")
     bench.run("proposal", "vote", shorter, "no", case.key("social"))
     bench.run("key", "revoke", PERSON, f"--key={case.folder / 'lea.key.pub'}", "--as=ville.officer")
-    bench.run("erasure", "new", "request", str(erased))
+    bench.run("proposal", "new", "action", "erase", f"--arg=position={erased}")
     bench.run("erasure", "status", str(erased), "--wait", "110")
     case.pay("running")
     bench.run("backup", "new", str(case.folder / "unstopped"), "--config",

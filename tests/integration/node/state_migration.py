@@ -102,7 +102,7 @@ def main(bench, args):
     bench.raise_level()
     bench.wait_log(full, "the storage format migration waits for disk space")
     check(process_of(bench, full) is None, "a node without room goes on as it is")
-    bench.run("erasure", "new", "request", "1")
+    bench.run("proposal", "new", "action", "erase", "--arg=position=1")
     bench.kill(full, 15)
     set_room(bench, full, 0)
     bench.wait_well()

@@ -22,7 +22,7 @@ await loadFirstPresentations("en");
 let contracts = 0;
 
 /** Deploys these files as the versions of one contract, each `[file, first day]`, and returns its name. */
-async function ledgerWith(versions, level = 5) {
+async function ledgerWith(versions, level = 6) {
   const name = `c${++contracts}`;
   const schemas = versions.map(([file, effectiveDate], at) => {
     const source = read(file);

@@ -194,7 +194,7 @@ def shown(folder):
 
 
 def levels(folder):
-    """New ledgers have strict reads and level 5, which is finished: --draft leaves no mark."""
+    """New ledgers have strict reads and level 6, which is no draft: --draft leaves no mark."""
     def made(*options):
         run("genesis", "new", "--from", "genesis.json", "--out", "level.bin", *options, cwd=folder)
         doc = json.loads(run("genesis", "show", "level.bin", cwd=folder))
@@ -206,16 +206,16 @@ def levels(folder):
         return run("genesis", "sign", f"{name}.bin", "--institution", "energie", "--key",
                    "energie/governance.key", "--sig", f"{name}.sig", cwd=folder, code=code)
 
-    check(made("--draft") == made() == (5, False, True), "the current level, with strict reads")
+    check(made("--draft") == made() == (6, False, True), "the current level, with strict reads")
     with open(f"{folder}/level.bin", "rb") as f:
         genesis = f.read()
-    head = b"\2\0\0\0\5\0"  # version, level, draft
+    head = b"\2\0\0\0\6\0"  # version, level, draft
     sign("level", genesis)
-    sign("draft", genesis.replace(head, b"\2\0\0\0\5\1", 1))
+    sign("draft", genesis.replace(head, b"\2\0\0\0\6\1", 1))
     said = run("founding", "show", f"{folder}/draft.bin")
-    check("level 5" in said and "DRAFT" in said, "a document that bears the mark keeps it")
+    check("level 6" in said and "DRAFT" in said, "a document that bears the mark keeps it")
     lax = genesis.replace(b"\0\0\0\2\0\0\0\x0d\1strict_reads", b"\0\0\0\1")
-    for name, earlier in ("old", genesis.replace(head, b"\2\0\0\0\4\0", 1)), ("lax", lax):
+    for name, earlier in ("old", genesis.replace(head, b"\2\0\0\0\5\0", 1)), ("lax", lax):
         check("make the genesis again" in sign(name, earlier, code=2),
               f"an earlier release's genesis is not signed: {name}")
 
@@ -250,7 +250,7 @@ def found(folder, secret):
         "proposal", "new", "institution", "remove", "twin", code=2), "the unknown word is named")
     out = run(*join, cwd=folder)
     doc = json.loads(run("genesis", "show", "genesis.bin", cwd=folder))
-    check((doc["level"], doc["strict_reads"]) == (5, True), "the current level, with strict reads")
+    check((doc["level"], doc["strict_reads"]) == (6, True), "the current level, with strict reads")
     check(sorted(one["name"] for one in doc["contract_texts"]) ==
           ["registry.directory", "registry.holds", "till.test"], "and with the two registers")
     check('party trustee = "ledger.ville"' in run(

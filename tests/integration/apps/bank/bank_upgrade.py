@@ -85,7 +85,7 @@ def community(bench: Any) -> None:
     check(refusal(desk, statement, batch).startswith("upgrade"), "the level comes first")
     check("upgrade" in bench.run("party", "invite", "ann", "--as=ville.officer", code=1).stderr,
           "an invitation needs it too")
-    bench.raise_level()
+    bench.raise_to_current()
     bench.run(*shlex.split(refusal(desk, statement, batch)))
 
     equal(readings(desk, booked), before, "the upgrade changes no amount")
