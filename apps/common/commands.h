@@ -12,10 +12,12 @@ extern const struct command BANK_LIST_WAITING;
 extern const struct command BANK_WITHDRAW, BANK_IMPORT, PARTY_INVITE, PARTY_INVITE_ALL,
     DIRECTORY_CHECK, DIRECTORY_LIST_NAMES, REQUEST_IMPORT;
 
-/* `bank export`. check_amounts warns if the contract's application knows them to be outdated. */
+/* `bank export`. The contract's application adds the amounts that it knows to be outdated. */
 struct law;
+struct bank_outdated;
 extern const struct option BANK_EXPORT_OPTIONS[];
-int bank_export_command(const struct given *g, void (*check_amounts)(struct law *law));
+int bank_export_command(const struct given *g,
+                        err (*find_outdated)(struct law *law, struct bank_outdated *ret));
 
 extern const struct command BANK_LIST_DUE, BANK_LIST_FILES, DUES_SHOW;
 

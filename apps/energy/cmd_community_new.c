@@ -417,8 +417,7 @@ static void print_next_steps(struct setup *s)
     printf("  concordat community close %s YYYY-MM --strict\n", contract);
     printf("  concordat invoice write %s YYYY-MM --out bills%s --strict\n", contract,
            s->country->language_option);
-    printf("  concordat bank export %s --due DATE --as-announced --only collect --out bank\n",
-           contract);
+    printf("  concordat bank export %s --due DATE --only collect --out bank\n", contract);
 }
 
 static void report(struct setup *s)

@@ -4,14 +4,9 @@
 #include "apps/common/commands.h"
 #include "apps/energy/billing/stale_periods.h"
 
-static void check_amounts(struct law *law)
-{
-    stale_periods_warn(law, NULL);
-}
-
 static int run(const struct given *g)
 {
-    return bank_export_command(g, check_amounts);
+    return bank_export_command(g, stale_periods_find);
 }
 
 const struct command BANK_EXPORT = {
@@ -24,11 +19,13 @@ const struct command BANK_EXPORT = {
     "determines what is due and records each order, so nothing is ordered twice, even\n"
     "on another day or computer. Each file is archived, and the same --due returns it\n"
     "again. Parties without an IBAN or a valid mandate, with an unconfirmed account,\n"
-    "or on hold after a return or rejection are listed and keep their balance.",
+    "or on hold after a return or rejection are listed and keep their balance.\n"
+    "Nobody is debited before the day that `dues show` gives her. If an amount is in\n"
+    "doubt, the party is left out with the cause, and the command exits with 1.",
     BANK_EXPORT_OPTIONS,
     "  due=$(date -d '+14 days' +%F)\n"
-    "  concordat bank export solar.roq --due $due --as-announced --dry-run\n"
-    "  concordat bank export solar.roq --due $due --as-announced --out bank \\\n"
+    "  concordat bank export solar.roq --due $due --dry-run\n"
+    "  concordat bank export solar.roq --due $due --out bank \\\n"
     "      --only collect --text 'Electricite juillet'\n"
     "  concordat bank export solar.roq --batch DD260817-1-3FA9C1 --out bank\n",
     run};

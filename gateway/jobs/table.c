@@ -346,7 +346,6 @@ static const struct job JOBS[] = {
         {"release", JOB_TEXT, JOB_MANY},
         {"text", JOB_TEXT, 0},
         {"orders-only", JOB_FLAG, 0},
-        {"as-announced", JOB_FLAG, 0},
     }},
     {"bank-file", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},

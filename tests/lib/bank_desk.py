@@ -114,7 +114,7 @@ def deploy_community(bench: Any, name: str = SOLAR, template: str = "community",
     """A shared kWh costs 0.162 EUR with fee and VAT, and credit is paid out."""
     contract_versions.deploy(bench, template, name=name, effective="2026-07-01", terms={
         "energy_price": "0.13 EUR/kWh", "surplus_price": "0.06 EUR/kWh", "carry_credit": False,
-        **terms})
+        "payment_days": 3, **terms})
 
 
 def hand_over(desk: Desk, party: str, day: datetime.date) -> None:

@@ -265,8 +265,7 @@ async function bill(stage, page, slots) {
   await page.press("bank.do.collect.sum");
   await page.field("community.due").fill(timeOf(Date.now() / 1000 + 7 * 86_400).slice(0, 10));
   await page.press("community.orders.look");
-  await page.sees(/erst am .* fällig/);
-  await page.sees("bank.day.early");
+  await page.sees("bank.cause.later");
   await german(stage, page);
   await page.field("community.due").fill(timeOf(Date.now() / 1000 + 30 * 86_400).slice(0, 10));
   await page.press("community.orders.look");

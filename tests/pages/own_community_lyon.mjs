@@ -187,7 +187,7 @@ async function bill(stage, page) {
   const earlier = (days) => new Date(due - days * 86400e3).toLocaleDateString("fr", { dateStyle: "medium", timeZone: "UTC" });
   // Banks can be closed for four days: from Good Friday to Easter Monday.
   assert.ok([0, 1, 2, 3, 4].some((days) => announced.includes(earlier(days))), `${earlier(0)} is the invoice's day, or the next for a bank: ${announced}`);
-  await expect(page.getByText(page.t("bank.day.early"))).toHaveCount(0);
+  await expect(page.getByText(page.t("bank.cause.later"))).toHaveCount(0);
   await page.go(`#/community/${CONTRACT}`);
   stage.ok("coefficients are saved, and the invoices of three sellers are collected on their day");
 }

@@ -38,6 +38,7 @@ struct billed {
 struct search {
     struct law *law;
     const struct seller_period *shown;
+    struct bank_outdated *found;
     struct billed periods[PERIODS_MAX];
     size_t count;
 };
@@ -145,41 +146,48 @@ static err read_changes(struct search *s)
 
 /* ---- whether closing one again would issue a document ---- */
 
-static err draft_community(struct seller *s, bool *ret)
+static err draft_member(struct seller *s, struct seller_member *member, json_t *parties)
+{
+    const size_t before = s->document_count;
+    TRY(seller_draft(s, s->period, member));
+    if (s->document_count > before) {
+        json_object_set_new(parties, member->party, json_true());
+    }
+    for (const struct seller_document *d = member->documents; d != NULL; d = d->next) {
+        if (d->producer != NULL && s->document_count > before) {
+            json_object_set_new(parties, d->producer, json_true());
+        }
+    }
+    return err_ok();
+}
+
+static err draft_community(struct seller *s, struct bank_outdated *found, bool *ret)
 {
     if (s->partial || failed(seller_check_retained(s))) {
         return err_ok();
     }
     TRY(seller_read_unsettled(s));
     TRY(seller_read_suppliers(s));
-    for (size_t i = 0; i < s->member_count && s->unsettled_days + s->document_count == 0; i++) {
-        TRY(seller_draft(s, s->period, s->members[i]));
+    for (size_t i = 0; i < s->member_count && s->unsettled_days == 0; i++) {
+        TRY(draft_member(s, s->members[i], found->parties));
     }
+    found->everybody |= s->unsettled_days > 0;
     *ret = s->unsettled_days + s->document_count > 0;
     return err_ok();
 }
 
-static err try_community(struct law *law, struct seller_period period, bool *ret)
+static err check_period(const struct search *s, struct seller_period period)
 {
     struct seller seller;
-    err e = seller_open(law, period, &(struct bill_options){0}, &seller);
-    e = failed(e) ? e : draft_community(&seller, ret);
-    seller_done(&seller);
-    return e;
-}
-
-static err check_period(struct law *law, struct seller_period period)
-{
     bool is_stale = false;
-    TRY(try_community(law, period, &is_stale));
-    if (is_stale) {
-        struct arena *a = &law->session->arena;
-        const char *text = seller_period_text(a, period);
-        report_warning("%s has changed since it was billed, and balances lack the difference; "
-                       "close it again with `concordat community close %s %s`",
-                       text, law->name, text);
+    err e = seller_open(s->law, period, &(struct bill_options){0}, &seller);
+    e = failed(e) ? e : draft_community(&seller, s->found, &is_stale);
+    seller_done(&seller);
+    if (!failed(e) && is_stale) {
+        const char *text = seller_period_text(&s->law->session->arena, period);
+        json_array_append_new(s->found->periods, json_string(text));
     }
-    return err_ok();
+    return e;
 }
 
 static err check_periods(struct search *s)
@@ -193,20 +201,35 @@ static err check_periods(struct search *s)
     }
     for (const struct billed *b = s->periods; b < s->periods + s->count; b++) {
         if (b->last_change > b->first_closing) {
-            TRY(check_period(s->law, b->period));
+            TRY(check_period(s, b->period));
         }
     }
     return err_ok();
 }
 
+static err find(struct law *law, const struct seller_period *shown, struct bank_outdated *ret)
+{
+    struct search s = {.law = law, .shown = shown, .found = ret};
+    const err e = community_is_template(law) ? check_periods(&s) : err_ok();
+    return failed(e) && session_is_hidden(law->session, e) ? err_ok() : e;
+}
+
+err stale_periods_find(struct law *law, struct bank_outdated *ret)
+{
+    return find(law, NULL, ret);
+}
+
 void stale_periods_warn(struct law *law, const struct seller_period *shown)
 {
-    struct search s = {.law = law, .shown = shown};
-    if (!community_is_template(law)) {
-        return;
+    json_auto_t *parties = json_object();
+    json_auto_t *periods = json_array();
+    const err e = find(law, shown, &(struct bank_outdated){.parties = parties, .periods = periods});
+    JSON_EACH (period, periods) {
+        report_warning("%s has changed since it was billed, and balances lack the difference; "
+                       "close it again with `concordat community close %s %s`",
+                       json_string_value(period), law->name, json_string_value(period));
     }
-    const err e = check_periods(&s);
-    if (failed(e) && !session_is_hidden(law->session, e)) {
+    if (failed(e)) {
         report_warning("cannot check whether the billed periods are up to date: %s",
                        law->session->why.text);
     }

@@ -55,8 +55,9 @@ function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) 
   }
   const isFirst = written.source === "issued" || (isNew && written.source === "rebuilt");
   const findings = isNew && written.source === "rebuilt" ? [] : job.findings;
+  const needsNothing = findings.every(({ severity }) => severity === "note");
   return (
-    <Notice tone={isFirst && findings.length === 0 ? "good" : "warn"} live="status">
+    <Notice tone={isFirst && needsNothing ? "good" : "warn"} live="status">
       <p>{t(isFirst ? "bank.saved" : "bank.saved.again")}</p>
       {written.source === "derived" && <p>{t("bank.saved.derived")}</p>}
       <NamedLines of={of} lines={findings} />

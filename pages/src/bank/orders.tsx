@@ -78,7 +78,7 @@ function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelea
   const reason = (one: Report["left"][number]) => (
     <div class="bank-reason">
       <Reason {...one} />{" "}
-      {["held", "lapsed", "unbooked", "accepted"].includes(one.cause ?? "") && (
+      {["held", "lapsed", "unbooked", "accepted", "lost"].includes(one.cause ?? "") && (
         <Action label={t("bank.release")} run={async () => onRelease(one.who)} />
       )}
     </div>
@@ -95,15 +95,14 @@ function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelea
   );
 }
 
-export function DayWarning({ way, proposal, due }: { way: Way; proposal: Proposal; due: string }) {
+export function DayWarning({ proposal, due }: { proposal: Proposal; due: string }) {
   const { announced } = proposal;
   if (announced === undefined || due === announced) return null;
   const days = { announced: format.day(announced), day: format.day(due) };
   if (due === proposal.due) return <p class="hint">{t("bank.day.moved", days)}</p>;
-  const isEarlyDebit = way === "collect" && due < announced;
   return (
     <Notice tone="warn" live="status">
-      {t("bank.day.other", days)} {isEarlyDebit && t("bank.day.early")}
+      {t("bank.day.other", days)}
     </Notice>
   );
 }
@@ -146,7 +145,7 @@ export function Signing(props: SigningProps) {
             t("bank.day.not_due", { day: format.day(proposal.due) })}
         </p>
       )}
-      {batches.length > 0 && <DayWarning way={way} proposal={proposal} due={report.due} />}
+      {batches.length > 0 && <DayWarning proposal={proposal} due={report.due} />}
       {report.set_off?.map(({ who, payer, amount, no }) => (
         <p key={`${who} ${no}`}>
           {t("bank.set_off", { name: nameOf(payer ?? who), amount: money(amount) })}
@@ -250,8 +249,7 @@ export function Preview({ of, way, proposal, related }: PreviewProps) {
   });
   const [asked, setAsked] = useState({ settings: typed, released: [] as string[] });
   const { settings, released } = asked;
-  // Only an earlier day than the proposed one is meant to debit people before theirs.
-  const options = { ...settings, only: way, "as-announced": `${settings.due >= proposal.due}` };
+  const options = { ...settings, only: way };
   const load = useLoad(() => exportOf(of, { options, released, related }), [asked]);
   function ask(released: string[]): void {
     draft.edit({ text: typed.text, edition: typed.edition });

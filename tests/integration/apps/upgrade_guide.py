@@ -75,10 +75,10 @@ class Office:
         return self.story.run(*arguments, party=self.party)
 
     def order(self, *options):
-        """Exports one bank file, which is due in a week."""
+        """Exports one bank file, which is due in three weeks."""
         out = self.story.folder / f"orders-{time.monotonic_ns()}"
         self.run("bank", "export", self.contract, "--out", out, *options,
-                 f"--due={self.story.today() + datetime.timedelta(7)}")
+                 f"--due={self.story.today() + datetime.timedelta(21)}")
         [path] = out.glob("*.xml")
         return path
 

@@ -199,12 +199,15 @@ class Clerk:
                             f"--arg=booked={self.town.today}")
 
     def export(self, contract: str, due: date, *options: str,
-               codes: tuple[int, ...] = (0,)) -> list[Batch]:
-        """Orders what is due, and returns the new batches."""
+               codes: tuple[int, ...] = (0,), in_doubt: bool = False) -> list[Batch]:
+        """Orders what is due, and returns the new batches. An amount that is in doubt, as beside an
+        unbooked entry, is left out with exit code 1."""
         folder = self.orderer.home / "bank" / contract
         folder.parent.mkdir(exist_ok=True)
         export = ["bank", "export", contract, f"--due={due}", "--out", folder, *self.options,
                   *options]
+        if self.unbooked or in_doubt:
+            codes = (*codes, 1)
         if not self.bank.plain and self.draw.random() < 0.3:
             self.sign_later(contract, export, codes)
         [report] = self.orderer.do(*export, codes=codes)

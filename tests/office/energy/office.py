@@ -369,7 +369,7 @@ class Office:
             self.payers.transfer(payers.TAX_OFFICE, self.today + days(15), -cents, "USt-Gutschrift")
 
     def export_orders(self):
-        batches = self.clerk.export(CONTRACT, self.today + days(14))
+        batches = self.clerk.export(CONTRACT, self.today + days(14), in_doubt=True)
         for batch in batches:
             self.payers.react(batch, self.today)
         debited = [payers.party_of(payment.iban) for batch in batches for payment in batch.payments

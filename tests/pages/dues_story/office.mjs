@@ -77,7 +77,7 @@ export class Office {
   async nextExport() {
     const [{ collect, pay }] = await this.run("bank", "list-due", this.contract);
     const due = (collect?.orders ? collect : pay?.orders ? pay : undefined)?.due;
-    return due && ["bank", "export", this.contract, `--due=${due}`, "--as-announced"];
+    return due && ["bank", "export", this.contract, `--due=${due}`];
   }
 
   /** The bank first executes the orders whose day has come. Returns their accounts. */

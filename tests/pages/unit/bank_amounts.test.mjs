@@ -7,14 +7,12 @@ import { exportOf } from "pages/bank/export";
 import { FilePage } from "pages/bank/file";
 import { remainderOf } from "pages/bank/file-list";
 import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
-import { DayWarning, Figures, Preview, Signing } from "pages/bank/orders";
+import { DayWarning, Figures, Signing } from "pages/bank/orders";
 import { bankSteps, isToOrder, isTooEarly } from "pages/bank/tasks";
 import { figuresOf } from "pages/bank/waiting";
-import { loadSite } from "pages/shell/site";
 import { visit } from "pages/shell/visit";
 import { UserError } from "pages/shell/words";
-import { act } from "preact/test-utils";
-import { draw, figuresIn, loadedWith, propsWith, show, textOf } from "./screen.mjs";
+import { draw, figuresIn, loadedWith, propsWith, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs } from "./visitor.mjs";
 
 mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-05-15T12:00Z") });
@@ -90,26 +88,6 @@ test("the shares of a split entry are read in cents, and half a row is refused",
 const [YESTERDAY, TODAY, TOMORROW] = ["2026-05-14", "2026-05-15", "2026-05-16"];
 const BANK = { name: "c", title: () => "", schema: schemaWith("bank_batch", "bank_item"), mayBook: true };
 
-test("people are debited before their announced day only if the clerk chooses an earlier day", async (context) => {
-  await signInAs("clerk", { headers: async () => ({}) });
-  globalThis.fetch = async () => Response.json({ nodes: [{ name: "ville" }] });
-  await loadSite();
-  const nextJob = () => new Promise((resolve) => {
-    globalThis.fetch = async (_, { body }) => {
-      resolve(JSON.parse(body).options);
-      return Response.json({ exit: 1, output: "", findings: [] });
-    };
-  });
-  const props = { of: BANK, way: "collect", proposal: { due: TODAY } };
-  const proposed = nextJob();
-  const screen = show(context, Preview, props);
-  assert.equal((await proposed)["as-announced"], "true");
-  const earlier = nextJob();
-  act(() => propsWith("onValue", screen()).onValue({ due: YESTERDAY }));
-  act(() => propsWith("onValue", screen()).run());
-  assert.equal((await earlier)["as-announced"], "false");
-});
-
 test("an export may lower a recovery of her other contract, which is shown, and do nothing else there", async () => {
   await signInAs("payer", { headers: async () => ({}) });
   const orderedBy = (name, party) => ({ ...schemaWith(), contract: { name }, events: [{ name: "bank_order", arguments: [], signers: { parties: [party] } }] });
@@ -137,10 +115,10 @@ test("an export may lower a recovery of her other contract, which is shown, and 
   }
 });
 
-test("the clerk is warned of a debit before the announced day", () => {
+test("the clerk is warned of another day than the announced one", () => {
   const proposal = { due: TODAY, announced: TODAY };
-  const warning = (due) => textOf(draw(DayWarning, { way: "collect", proposal, due }));
-  assert.match(warning(YESTERDAY), /debited earlier than they were told/);
+  const warning = (due) => textOf(draw(DayWarning, { proposal, due }));
+  assert.match(warning(YESTERDAY), /but this file is for 14 May 2026/);
   assert.equal(warning(TODAY), "");
   assert.match(warning(TOMORROW), /but this file is for 16 May 2026\. $/);
 });

@@ -17,6 +17,7 @@
 #include "cli/common/recent_recovery.h"
 #include "clients/core/state_cache.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 
 bool bank_export_wants(const struct bank_export *x, bool collects)
@@ -55,11 +56,17 @@ static err check_names(struct bank_tables *b, const char *option, const struct o
 
 /* ---- what is due ---- */
 
+const char *bank_export_name_prefix(const struct bank_export *x, bool collects)
+{
+    const struct civil_date d = civil_day_split(x->options->due);
+    return arena_printf(&x->tables->arena, "%s%02d%02d%02d-", collects ? "DD" : "CT", d.year % 100,
+                        d.month, d.day);
+}
+
 /* Banks refuse an id that they have had; the last part keeps contracts on one account apart. */
 static const char *next_name(struct bank_export *x, bool collects)
 {
     struct bank_tables *b = x->tables;
-    struct civil_date d = civil_day_split(x->options->due);
     uint8_t tag[SHA256_SIZE];
     const struct bytes parts[] = {
         bytes_of(b->session.profile.ledger_id, sizeof b->session.profile.ledger_id),
@@ -67,8 +74,8 @@ static const char *next_name(struct bank_export *x, bool collects)
     const char *name;
     sha256_tagged("concordat/bank/v1\n", parts, 2, tag);
     do {
-        name = arena_printf(&b->arena, "%s%02d%02d%02d-%u-%02X%02X%02X", collects ? "DD" : "CT",
-                            d.year % 100, d.month, d.day, ++x->serial, tag[0], tag[1], tag[2]);
+        name = arena_printf(&b->arena, "%s%u-%02X%02X%02X", bank_export_name_prefix(x, collects),
+                            ++x->serial, tag[0], tag[1], tag[2]);
     } while (bank_tables_batch(b, name) != NULL || json_object_get(x->fresh, name) != NULL);
     return name;
 }
@@ -96,6 +103,9 @@ err bank_export_find_owed(struct bank_export *x, const struct bank_tables_batch 
     size_t kept = 0;
     TRY(bank_export_try_all(x, batch->collects));
     TRY(cover_history(x, batch));
+    if (!batch->collects && x->owed_count > 0) {
+        TRY(bank_lowered_find(x));
+    }
     for (size_t i = 0; i < x->owed_count; i++) {
         const struct match_order *o = &x->owed[i];
         struct bank_obstacle obstacle;
@@ -113,12 +123,25 @@ err bank_export_find_owed(struct bank_export *x, const struct bank_tables_batch 
 
 /* A taxpayer is asked to transfer what has come back, so debiting it too would have her pay
  * twice. */
-static bool is_for_later(const struct bank_export *x, const struct match_order *debit)
+static int64_t first_debit_day(const struct bank_export *x, const struct match_order *debit)
 {
     const json_t *after_return = json_object_get(x->returned, debit->who);
-    const int64_t day = after_return != NULL ? json_integer_value(after_return)
-                                             : bank_announced_day(&x->invoices, debit->who, true);
-    return day > x->options->due;
+    return after_return != NULL ? json_integer_value(after_return)
+                                : bank_announced_day(&x->invoices, debit->who, true);
+}
+
+static struct bank_obstacle announced_later(struct bank_tables *b, int64_t day)
+{
+    if (day == INT32_MAX) {
+        return (struct bank_obstacle){
+            .cause = "later", .why = "her debit has just come back, and she is asked to transfer"};
+    }
+    const char *text = bank_tables_day(b, (int32_t)day);
+    return (struct bank_obstacle){
+        .cause = "later",
+        .why = arena_printf(&b->arena, "the debit is announced for %s; export it with that --due",
+                            text),
+        .payable = text};
 }
 
 void bank_export_drop_later(struct bank_export *x, bool collects)
@@ -127,11 +150,17 @@ void bank_export_drop_later(struct bank_export *x, bool collects)
     x->later_count = 0;
     x->later_cents = 0;
     for (size_t i = 0; i < x->owed_count; i++) {
-        if (collects && x->options->as_announced && is_for_later(x, &x->owed[i])) {
-            x->later_count++;
-            x->later_cents += x->owed[i].cents;
-        } else {
-            x->owed[kept++] = x->owed[i];
+        const struct match_order *o = &x->owed[i];
+        if (!collects || x->keeps_later || first_debit_day(x, o) <= x->options->due ||
+            bank_doubts_restores(x, o->who, collects)) {
+            x->owed[kept++] = *o;
+            continue;
+        }
+        x->later_count++;
+        x->later_cents += o->cents;
+        if (!x->options->proposes) {
+            bank_export_leave(x, o->who, collects, o->cents,
+                              announced_later(x->tables, first_debit_day(x, o)));
         }
     }
     x->owed_count = kept;
@@ -170,7 +199,8 @@ static err restore_name(struct bank_export *x, const char *name, struct bank_tab
         return err_fail(
             &b->session.why, ERR_CONFLICT,
             "%s was issued before the recovery with other orders than are due now. Repeat the lost "
-            "billing and any --except; if the bank never got that file, choose another --due",
+            "billing and any --except; if the bank never got that file, choose another --due, and "
+            "add --release WHO",
             name);
     }
     return err_ok();
@@ -229,11 +259,8 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
     TRY(bank_export_find_owed(x, &batch));
     if (x->owed_count > 0) {
         TRY(bank_check_creditor(x->tables, &batch));
-        if (collects) {
-            bank_warn_early(x->tables, &x->invoices, x->owed, x->owed_count, x->options->due);
-        } else {
+        if (!collects) {
             TRY(bank_warn_uncovered(x->tables, x->owed, x->owed_count, &x->report->uncovered));
-            TRY(bank_lowered_warn(x));
         }
     }
     x->serial = 0;
@@ -295,6 +322,7 @@ static err order_all(struct bank_export *x)
     if (!failed(e)) {
         bank_set_off_plan(x, events, &count);
         e = bank_set_off_follow_payers(x);
+        bank_doubts_report(x);
     }
     if (!failed(e) && x->options->writes) {
         e = make_output_folder(b, x->options->folder);
@@ -348,14 +376,13 @@ static err check_recovery(struct bank_export *x)
             strcmp(kind, BANK_FILE_KIND) == 0 && bank_tables_batch(b, name) == NULL &&
             !may_be_forgotten(archived, floors.earliest)) {
             json_array_append_new(x->lost, json_string(name));
-            report_warning(
-                "%s was issued, but the ledger has lost its orders; an export with "
-                "the same due date records them again, and any other repeats the payments",
-                name);
         }
     }
     json_decref(documents);
     json_object_set(x->report->recovery, "lost", x->lost);
+    JSON_EACH (name, x->lost) {
+        TRY(bank_doubts_add_lost(x, json_string_value(name)));
+    }
     return err_ok();
 }
 
@@ -420,7 +447,7 @@ static err write_one_batch(struct bank_export *x)
     struct bank_tables *b = x->tables;
     TRY(make_output_folder(b, x->options->folder));
     TRY(bank_invoices_read(b, false, &x->invoices));
-    bank_export_find_paid_unbooked(x);
+    TRY(bank_export_find_unbooked(x));
     TRY(bank_export_files(x));
     return finish(x);
 }
@@ -444,7 +471,7 @@ static err export_all(struct bank_export *x)
                         "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
-    if (x->options->as_announced || x->options->proposes) {
+    if (x->options->batch == NULL && !x->options->reprint) {
         TRY(bank_read_recent_returns(b, x->options->today, x->returned));
     }
     if (x->options->without_list) {
@@ -463,7 +490,7 @@ static err export_all(struct bank_export *x)
         return write_one_batch(x);
     }
     TRY(open_related(x));
-    bank_export_find_paid_unbooked(x);
+    TRY(bank_export_find_unbooked(x));
     if (may_miss_somebody(x)) {
         session_note_filtered("accounts are examined only if the list of people or a visible row "
                               "names them; make sure that the list is complete");
@@ -472,6 +499,9 @@ static err export_all(struct bank_export *x)
     TRY(check_names(b, "release", &x->options->release));
     TRY(bank_invoices_read_with_charges(b, &x->invoices));
     TRY(check_recovery(x));
+    if (x->options->find_outdated != NULL) {
+        TRY(x->options->find_outdated(&b->law, &x->doubts.outdated));
+    }
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = state_cache_new(&b->session, b->law.programs[0]);
     TRY(bank_recoveries_plan(x));
@@ -497,6 +527,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     struct bank_export x = {.tables = tables,
                             .options = &copy,
                             .report = ret,
+                            .doubts = bank_doubts_new(),
                             .fresh = json_object(),
                             .lost = json_array(),
                             .set_offs = json_object(),
@@ -504,6 +535,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                             .paid_unbooked = json_object(),
                             .revived = json_object()};
     err e = export_all(&x);
+    bank_doubts_done(&x.doubts);
     json_decref(x.fresh);
     json_decref(x.lost);
     json_decref(x.set_offs);

@@ -2,6 +2,7 @@
 #ifndef APPS_COMMON_BANK_EXPORT_BANK_EXPORT_H
 #define APPS_COMMON_BANK_EXPORT_BANK_EXPORT_H
 
+#include "apps/common/bank/export/bank_outdated.h"
 #include "apps/common/bank/tables/bank_tables.h"
 #include "apps/formats/bank/pain.h"
 #include "cli/common/option_values.h"
@@ -14,10 +15,10 @@ struct bank_export_options {
     struct option_values except;  /* parties to skip */
     struct option_values release; /* parties to order for despite a hold */
     struct option_values with;    /* related contracts; none: all with the same signer */
+    err (*find_outdated)(struct law *law, struct bank_outdated *ret); /* or NULL */
     enum pain_edition edition;
     int32_t due, today;
     bool has_edition;  /* otherwise `batch` keeps the one with which it was ordered or issued */
-    bool as_announced; /* debit nobody before the day that her documents have announced */
     bool orders_only;  /* write no files */
     bool without_list; /* with `proposes`: nobody is left out for her account */
     bool is_large;     /* with `without_list`: see bank_proposal.h */

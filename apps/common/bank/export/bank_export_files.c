@@ -102,7 +102,7 @@ static err reprint(struct bank_export *x, const struct bank_file *file, struct b
     struct bank_tables *b = x->tables;
     const struct bank_tables_batch *batch = file->batch;
     if (x->options->text != NULL && strcmp(plain_text(x), file->text) != 0) {
-        report_warning("%s keeps the text with which it was issued", batch->name);
+        report_note("%s keeps the text with which it was issued", batch->name);
     }
     if (file->edition == x->options->edition && file->count == count_orders(b, batch, MATCH_OPEN)) {
         *ret_source = "archive";

@@ -72,14 +72,30 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
     return err_ok();
 }
 
-static void add_unbooked(struct bank_export *x, const struct folder *folder, json_t *ids)
+struct unbooked {
+    struct bank_export *export;
+    json_t *withdrawn; /* a set: the ids of withdrawn transfers that the bank has executed */
+};
+
+static void note_unbooked(void *context, const struct bank_kept_part *part)
 {
-    struct bank_tables *b = x->tables;
-    if (folder->path[0] != '\0' &&
-        failed(bank_kept_find_unbooked(b, folder, ids, &x->unbooked_receipts))) {
-        report_warning("could not check whether the bank has executed withdrawn transfers: %s",
-                       b->session.why.text);
+    const struct unbooked *u = context;
+    struct bank_export *x = u->export;
+    if (part->withdrawn_order[0] != '\0') {
+        json_object_set_new(u->withdrawn, part->withdrawn_order, json_true());
     }
+    if (part->cents > 0) {
+        name_list_add(&x->unbooked_receipts, part->ref, &x->tables->arena);
+    } else if (part->is_return) {
+        bank_doubts_add_return(x, part->ref, part->payment);
+    }
+}
+
+static err add_unbooked(struct bank_export *x, const struct folder *folder, json_t *ids)
+{
+    return folder->path[0] == '\0' ? err_ok()
+                                   : bank_kept_each_unbooked(x->tables, folder, note_unbooked,
+                                                             &(struct unbooked){x, ids});
 }
 
 static const char *paid_unbooked(const struct bank_export *x, const struct match_order *o)
@@ -87,14 +103,14 @@ static const char *paid_unbooked(const struct bank_export *x, const struct match
     return json_get_text_or_null(x->paid_unbooked, o->holder);
 }
 
-void bank_export_find_paid_unbooked(struct bank_export *x)
+err bank_export_find_unbooked(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
     const struct match_order *const end = b->orders + b->order_count;
     json_auto_t *ids = json_object();
-    add_unbooked(x, &b->folder, ids);
+    TRY(add_unbooked(x, &b->folder, ids));
     for (const struct bank_related *r = x->related; r != NULL; r = r->next) {
-        add_unbooked(x, &r->tables.folder, ids); /* it may have come first in the import */
+        TRY(add_unbooked(x, &r->tables.folder, ids)); /* it may have come first in the import */
     }
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_WITHDRAWN && json_object_get(ids, o->id) != NULL) {
@@ -110,6 +126,7 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
                            o->batch, o->who, paid_unbooked(x, o), b->law.name, o->batch, o->who);
         }
     }
+    return err_ok();
 }
 
 err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
@@ -122,6 +139,9 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
     *ret = bank_recoveries_obstacle(x->recoveries, o->who);
     if (ret->cause == NULL) {
         *ret = bank_obstacle_to_order(x->tables, batch, o);
+    }
+    if (ret->cause == NULL) {
+        *ret = bank_doubts_obstacle(x, o, batch->collects);
     }
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
         return err_ok();

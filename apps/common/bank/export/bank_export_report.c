@@ -137,7 +137,7 @@ void bank_export_warn_accounts(const struct bank_export *x)
                 name, upload_from, SEPA_DEBIT_AHEAD_DAYS_MAX);
         }
         if (changed != NULL) {
-            report_warning("%s uses a changed account for %s", name, changed);
+            report_note("%s uses a changed account for %s", name, changed);
         }
         if (outdated != NULL) {
             report_warning("%s keeps the former account of %s; withdraw such an order unless "
@@ -152,7 +152,7 @@ void bank_export_warn_accounts(const struct bank_export *x)
                        b->own->iban);
     }
     if (x->report->previous_account != NULL) {
-        report_warning("the contract's own account has changed from %s to %s",
-                       x->report->previous_account, b->own->iban);
+        report_note("the contract's own account has changed from %s to %s",
+                    x->report->previous_account, b->own->iban);
     }
 }

@@ -2,6 +2,7 @@
 #ifndef APPS_COMMON_BANK_EXPORT_BANK_EXPORT_RUN_H
 #define APPS_COMMON_BANK_EXPORT_BANK_EXPORT_RUN_H
 
+#include "apps/common/bank/export/bank_doubts.h"
 #include "apps/common/bank/export/bank_export.h"
 #include "apps/common/bank/export/bank_recoveries.h"
 #include "apps/common/bank/orders/bank_history.h"
@@ -19,6 +20,7 @@ struct bank_export {
     struct bank_history history;
     struct bank_related *related;
     struct bank_recoveries *recoveries;
+    struct bank_doubts doubts;
     struct bank_plans plans;
     struct bank_invoices invoices;
     bool keeps_plans; /* the folder is locked for this run */
@@ -30,8 +32,9 @@ struct bank_export {
     struct name_list unbooked_receipts; /* the references of kept incoming money */
     struct match_order *owed;           /* owned; for the current direction */
     size_t owed_count;
-    size_t later_count; /* the debits that `as_announced` has left out of it */
+    size_t later_count; /* the debits of later days, which it lacks */
     int64_t later_cents;
+    bool keeps_later;      /* in `owed`, while a proposal looks for its day */
     json_t *fresh;         /* names of the batches of this run */
     json_t *lost;          /* names of archived batches that the ledger lost in a recovery */
     json_t *set_offs;      /* cents by party, as the trials have found them */
@@ -52,11 +55,14 @@ bool bank_export_wants(const struct bank_export *x, bool collects);
 /* Whether an option names the order's party or account holder. */
 bool bank_export_names(const struct option_values *names, const struct match_order *order);
 
+/* What the names of all batches of that way and due date begin with. */
+const char *bank_export_name_prefix(const struct bank_export *x, bool collects);
+
 /* Fills `owed` with what would be ordered in that planned batch, and reports the rest as left. */
 err bank_export_find_owed(struct bank_export *x,
                           const struct bank_tables_batch *batch) ERR_MUST_USE;
 
-/* With the option `as_announced`, takes the debits that are not due yet out of `owed`. */
+/* Takes the debits that were announced for a later day out of `owed`. */
 void bank_export_drop_later(struct bank_export *x, bool collects);
 
 /* New arguments of bank_order; they take the reference to `whom`. */
@@ -90,17 +96,17 @@ err bank_set_off_follow_payers(struct bank_export *x) ERR_MUST_USE;
 
 /* ---- bank_lowered.c ---- */
 
-/* Warns of the transfers in `owed` that hold money which officers have found too much. */
-err bank_lowered_warn(const struct bank_export *x) ERR_MUST_USE;
+/* Adds the transfers in `owed` that hold money which officers have found too much to the doubts. */
+err bank_lowered_find(const struct bank_export *x) ERR_MUST_USE;
 
-/* The same for the open transfers of batches that were ordered earlier, and are given again. */
+/* Warns of such open transfers in batches that were ordered earlier, and are given again. */
 err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
 
 /* ---- bank_export_obstacles.c ---- */
 
-/* Fills `paid_unbooked` and `unbooked_receipts` from the folders of this and the related contracts,
- * and warns of the open transfers to these holders. */
-void bank_export_find_paid_unbooked(struct bank_export *x);
+/* Fills `paid_unbooked`, `unbooked_receipts` and the doubts about returns from the folders of this
+ * and the related contracts. Warns of the open transfers that pay again. CORRUPT. */
+err bank_export_find_unbooked(struct bank_export *x) ERR_MUST_USE;
 
 /* Finds what prevents a new order: the options, the people list or the holder's earlier orders.
  * Call bank_history_load_older for the holder first. */

@@ -20,6 +20,7 @@ struct lowered {
     json_t *open;    /* by caregiver: her next payout */
     json_t *payees;  /* by payout that must be checked: its caregiver */
     json_t *credits; /* by caregiver: cents by claim */
+    json_t *found;   /* by caregiver: a claim whose excess she would be paid */
 };
 
 static const char *key_text(struct bank_tables *b, const json_t *key, size_t place)
@@ -196,11 +197,7 @@ static void check_caregiver(struct lowered *l, const char *who)
         const int64_t waiting = json_get_int(credits, id);
         const int64_t excess = json_get_int(l->excess, id);
         if (waiting > 0 && excess > 0) {
-            report_warning(
-                "the transfer to %s includes %s for claim %s that officers doubt or "
-                "have found too much. Withdraw its order, or export with --except %s, until "
-                "they have corrected the claim, if need be again with the same days",
-                who, bank_tables_amount(l->tables, waiting < excess ? waiting : excess), id, who);
+            json_set_text(l->found, who, id);
         }
     }
 }
@@ -227,12 +224,12 @@ static err check_all(struct lowered *l, const struct bank_export *x)
     return err_ok();
 }
 
-err bank_lowered_warn(const struct bank_export *x)
+err bank_lowered_find(const struct bank_export *x)
 {
     if (!bank_tables_has(x->tables, "lowered") || !bank_tables_has(x->tables, "carried")) {
         return err_ok();
     }
-    struct lowered l = {.tables = x->tables};
+    struct lowered l = {.tables = x->tables, .found = x->doubts.lowered};
     json_t **const maps[] = {&l.excess, &l.carried, &l.open, &l.payees, &l.credits};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         *maps[i] = json_object();

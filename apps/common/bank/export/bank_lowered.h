@@ -1,4 +1,4 @@
-/* Care claims that officers have lowered. The export's warnings are in bank_export_run.h. */
+/* Care claims that officers have lowered. The export's checks are in bank_export_run.h. */
 #ifndef APPS_COMMON_BANK_EXPORT_BANK_LOWERED_H
 #define APPS_COMMON_BANK_EXPORT_BANK_LOWERED_H
 

@@ -131,7 +131,7 @@ static err propose(struct bank_export *x, bool collects)
     const int32_t today = x->options->today;
     const bool by_instalments = collects && bank_schema_has_bills(&b->schema);
     int32_t due = first_proposed_day(today);
-    x->options->as_announced = by_instalments; /* no day is proposed for what is left for later */
+    x->keeps_later = !by_instalments; /* no day is proposed for what is left for later */
     TRY(try_day(x, collects, due));
     int32_t announced = day_of_documents(x, collects);
     if (by_instalments && x->owed_count == 0) {
@@ -146,7 +146,7 @@ static err propose(struct bank_export *x, bool collects)
     } else if (announced == NO_DAY && collects && !by_instalments) {
         due = sepa_business_day(today + NOTICE_DAYS);
     }
-    x->options->as_announced = true;
+    x->keeps_later = false;
     if (x->options->due != due) {
         TRY(try_day(x, collects, due));
     } else if (!by_instalments) {

@@ -367,6 +367,9 @@ static err plan_set_off(struct bank_export *x, const char *who, int64_t debt_cen
         return err_ok(); /* she has no credit to spare */
     }
     require(cents <= debt_cents);
+    if (bank_doubts_defer_set_off(x, who, cents)) {
+        return err_ok();
+    }
     state_cache_assume(x->mirror, &out);
     state_cache_assume_postings(x->mirror, &out);
     add_event(r, sending(r, who, cents));
@@ -413,10 +416,10 @@ static err plan_lowering(struct bank_tables *b, void *ctx, const json_t *key, co
         total <= json_integer_value(overpaid)) {
         return err_ok();
     }
-    report_warning("claim %s is now overpaid by only %s, so recovery %s from %s %s lowered. "
-                   "The next export of %s pays back what was repaid or set off beyond that",
-                   claim, bank_tables_amount(b, json_integer_value(overpaid)), ref, debtor,
-                   all->export->options->writes ? "is" : "will be", b->law.name);
+    report_note("claim %s is now overpaid by only %s, so recovery %s from %s %s lowered. "
+                "The next export of %s pays back what was repaid or set off beyond that",
+                claim, bank_tables_amount(b, json_integer_value(overpaid)), ref, debtor,
+                all->export->options->writes ? "is" : "will be", b->law.name);
     add_event(all->export->recoveries,
               (struct bank_tables_event){.contract = b,
                                          .action = "follow_correction",

@@ -12,7 +12,8 @@ enum { KEY_BYTES_MAX = 1024 };
 void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents)
 {
     const struct match_order party = {.who = who, .holder = who};
-    if (!bank_export_names(&x->options->except, &party)) {
+    if (!bank_export_names(&x->options->except, &party) &&
+        !bank_doubts_defer_set_off(x, who, cents)) {
         /* The trials of both directions see the same state, and so report the same. */
         json_set_int(x->set_offs, who, cents);
     }
@@ -56,13 +57,6 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
                 .action = "bank_set_off", .args = json_pack("{s:o}", "whom", whom)};
         }
         json_array_append_new(whom, json_string(who));
-    }
-    if (json_array_size(x->report->set_off) > 0 && x->unbooked_receipts.count > 0) {
-        report_warning(
-            "debts are set off while these receipts are not booked: %s. If one "
-            "repays such a debt, its sender pays twice; book it with `bank import`, and pay "
-            "back what is too much, in care with the event `refund`",
-            name_list_text(&x->unbooked_receipts, &b->arena));
     }
 }
 

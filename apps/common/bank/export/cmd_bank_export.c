@@ -18,11 +18,11 @@ const struct option BANK_EXPORT_OPTIONS[] = {
      "execution date; a bank holiday or weekend moves it to the next\n"
      "business day",
      false},
-    {"as-announced", NULL, "order no debit before the day that `dues show` gives it", false},
     {"out", "DIR", "output directory; default: the current directory", false},
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
-    {"release", "WHO", "order for this party despite a hold or a lapsed mandate", true},
+    {"release", "WHO", "order for this party despite a hold, a lost file or a lapsed mandate",
+     true},
     {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
     {"orders-only", NULL, "record the orders, but write no file yet", false},
     {"batch", "BATCH", "order nothing; write only this batch's file. Replaces --due", false},
@@ -45,8 +45,8 @@ const struct option BANK_EXPORT_OPTIONS[] = {
 /* The first such option, or NULL. */
 static const char *selects_orders(const struct given *g)
 {
-    static const char *const NAMES[] = {"due",     "only",    "except",      "release",
-                                        "reprint", "dry-run", "orders-only", "as-announced"};
+    static const char *const NAMES[] = {"due",     "only",    "except",     "release",
+                                        "reprint", "dry-run", "orders-only"};
     for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
         if (given_has(g, NAMES[i])) {
             return NAMES[i];
@@ -66,7 +66,6 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
                                       .reprint = given_has(g, "reprint"),
                                       .batch = given_value(g, "batch"),
                                       .orders_only = given_has(g, "orders-only"),
-                                      .as_announced = given_has(g, "as-announced"),
                                       .has_edition = edition != NULL,
                                       .today = bank_today(),
                                       .only = only,
@@ -220,7 +219,8 @@ static void print_report(struct bank_tables *b, const struct bank_export_report 
     }
 }
 
-int bank_export_command(const struct given *g, void (*check_amounts)(struct law *law))
+int bank_export_command(const struct given *g,
+                        err (*find_outdated)(struct law *law, struct bank_outdated *ret))
 {
     struct bank_export_options options;
     struct bank_export_report report;
@@ -228,6 +228,7 @@ int bank_export_command(const struct given *g, void (*check_amounts)(struct law 
     if (!take_options(g, &options)) {
         return EXIT_USAGE;
     }
+    options.find_outdated = find_outdated;
     struct bank_settings settings = bank_options_settings(g);
     settings.records = options.batch == NULL && !options.reprint;
     settings.needs_people = true;
@@ -253,11 +254,6 @@ int bank_export_command(const struct given *g, void (*check_amounts)(struct law 
                                  report.copies, "set_off", report.set_off));
     } else if (!failed(e)) {
         print_report(&tables, &report, options.dry);
-    }
-    /* The web UI checks them itself, in its user's language. */
-    if (!failed(e) && options.batch == NULL && !options.reprint && !tables.folder.in_job) {
-        (void)fflush(stdout);
-        check_amounts(&tables.law);
     }
     code = report.code;
     bank_export_report_done(&report);

@@ -40,8 +40,7 @@ static void print_proposal(const char *way, const json_t *one)
         printf("; %lld not ordered, over %s", left, json_get_text_or_null(one, "left_sum"));
     }
     if (json_get_text_or_null(one, "later_sum") != NULL) {
-        printf("; %s is announced for later days, so export with --as-announced",
-               json_get_text_or_null(one, "later_sum"));
+        printf("; %s is announced for later days", json_get_text_or_null(one, "later_sum"));
     }
     printf("\n");
 }
@@ -111,8 +110,8 @@ const struct command BANK_LIST_DUE = {
     1,
     "Show what the next export would order, and for which day\n\n"
     "The day is the first that the invoices or notices have announced, if a bank can\n"
-    "still meet it. The amounts are those of `bank export --as-announced` with that\n"
-    "day as --due. Nothing is recorded or written.",
+    "still meet it. The amounts are those of `bank export` with that day as\n"
+    "--due. Nothing is recorded or written.",
     OPTIONS,
     "  concordat bank list-due solar.roq\n",
     run};

@@ -1,4 +1,5 @@
 office_sources += files(
+  'bank_doubts.c',
   'bank_export.c',
   'bank_export_files.c',
   'bank_export_obstacles.c',

@@ -188,7 +188,6 @@ struct listing_context {
     const json_t *statement;
     const char *command; /* that would match it; NULL: not wanted */
     json_t *result;
-    struct name_list *receipts;
 };
 
 static bool is_signed(const struct bank_tables *b, const json_t *part)
@@ -276,29 +275,38 @@ err bank_kept_list(struct bank_tables *b, json_t *list)
     return err_ok();
 }
 
+struct unbooked_search {
+    struct bank_tables *tables;
+    bank_kept_visitor *visit;
+    void *context;
+};
+
 static void note_unbooked(void *context, const json_t *entry, json_t *payment)
 {
-    const struct listing_context *l = context;
+    const struct unbooked_search *search = context;
     const json_t *open = json_object_get(payment, "open");
     JSON_EACH (part, open) {
-        const char *id = json_get_text(part, "withdrawn_order");
-        if (id[0] != '\0' && !is_signed(l->tables, part)) {
-            json_object_set_new(l->result, id, json_true());
-        }
-        if (json_get_int(part, "cents") > 0 && !is_signed(l->tables, part)) {
-            name_list_add(l->receipts, json_get_text(part, "ref"), &l->tables->arena);
+        const struct bank_kept_part found = {.ref = json_get_text(part, "ref"),
+                                             .withdrawn_order =
+                                                 json_get_text(part, "withdrawn_order"),
+                                             .cents = json_get_int(part, "cents"),
+                                             .is_return = json_get_bool(payment, "returned") ||
+                                                          json_get_bool(payment, "return_in_text"),
+                                             .payment = payment};
+        if (!is_signed(search->tables, part)) {
+            search->visit(search->context, &found);
         }
     }
 }
 
-err bank_kept_find_unbooked(struct bank_tables *b, const struct folder *folder, json_t *ids,
-                            struct name_list *receipts)
+err bank_kept_each_unbooked(struct bank_tables *b, const struct folder *folder,
+                            bank_kept_visitor *visit, void *context)
 {
-    struct listing_context l = {.tables = b, .result = ids, .receipts = receipts};
+    struct unbooked_search search = {b, visit, context};
     json_t *file = NULL;
     TRY(kept_entries_load(folder, &file, &b->session.why));
     for (size_t i = 0; i < json_array_size(statements_of(file)); i++) {
-        kept_entries_each(json_array_get(statements_of(file), i), note_unbooked, &l);
+        kept_entries_each(json_array_get(statements_of(file), i), note_unbooked, &search);
     }
     json_decref(file);
     return err_ok();

@@ -8,7 +8,6 @@
 #define APPS_COMMON_BANK_STATEMENTS_BANK_KEPT_H
 
 #include "apps/common/bank/statements/bank_account.h"
-#include "apps/formats/text/name_list.h"
 
 /* Why an entry is kept while its booking is not known to be signed. */
 #define BANK_KEPT_BOOKABLE "it can be booked now"
@@ -44,11 +43,21 @@ json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m);
  * booking was signed since. The caller has read the bookings. CORRUPT. */
 err bank_kept_list(struct bank_tables *b, json_t *list) ERR_MUST_USE;
 
-/* Examines the entries that are kept in `folder` and that `b` has not booked since. Adds as keys
- * the ids of withdrawn transfers that the bank has executed, and the references of incoming money
- * to `receipts`. The caller has read the bookings. CORRUPT. */
-err bank_kept_find_unbooked(struct bank_tables *b, const struct folder *folder, json_t *ids,
-                            struct name_list *receipts) ERR_MUST_USE;
+/* The part of a kept payment that is still to be booked. */
+struct bank_kept_part {
+    const char *ref;
+    const char *withdrawn_order; /* the id of the withdrawn transfer that it executes, or "" */
+    int64_t cents;               /* positive for incoming money */
+    bool is_return;
+    const json_t *payment; /* with the members of a struct camt_payment */
+};
+
+typedef void bank_kept_visitor(void *context, const struct bank_kept_part *part);
+
+/* Visits what is kept in `folder` and that `b` has not booked since. The caller has read the
+ * bookings. CORRUPT. */
+err bank_kept_each_unbooked(struct bank_tables *b, const struct folder *folder,
+                            bank_kept_visitor *visit, void *context) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void bank_kept_done(struct bank_kept *k);

@@ -1,41 +1,12 @@
 #include "apps/common/bank/tables/bank_due.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "apps/common/retention/retention.h"
-#include "apps/formats/text/name_list.h"
 #include "clients/core/rows.h"
 #include "input/figures.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
-
-struct debtor {
-    const char *who;
-    int32_t due; /* of the last invoice, but not before the debit */
-};
-
-static int latest_first(const void *a, const void *b)
-{
-    const struct debtor *x = a;
-    const struct debtor *y = b;
-    return x->due != y->due ? y->due - x->due : strcmp(x->who, y->who);
-}
-
-static void report(struct bank_tables *b, struct debtor *list, size_t count, int32_t day)
-{
-    qsort(list, count, sizeof *list, latest_first);
-    for (size_t from = 0, to = 0; from < count && list[from].due > day; from = to) {
-        struct name_list names = {0};
-        for (to = from; to < count && list[to].due == list[from].due; to++) {
-            name_list_add(&names, list[to].who, &b->arena);
-        }
-        const char *due = bank_tables_day(b, list[from].due);
-        report_warning("the direct debit on %s collects invoices of %s that are not due until "
-                       "%s; use --due %s, after `concordat bank withdraw` if it is already ordered",
-                       bank_tables_day(b, day), name_list_text(&names, &b->arena), due, due);
-    }
-}
 
 /* A direct debit must be at the debtor's bank one business day before. */
 int32_t bank_first_day(int32_t today, bool collects)
@@ -178,17 +149,6 @@ err bank_read_recent_returns(struct bank_tables *b, int32_t today, json_t *ret)
         TRY(find_next_instalment(b, json_object_iter_key(at), today, json_object_iter_value(at)));
     }
     return err_ok();
-}
-
-void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
-                     const struct match_order *debits, size_t count, int32_t day)
-{
-    struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
-    for (size_t i = 0; i < count; i++) {
-        const int32_t due = bank_announced_day(invoices, debits[i].who, true);
-        list[i] = (struct debtor){debits[i].who, due > day ? due : day};
-    }
-    report(b, list, count, day);
 }
 
 err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count,

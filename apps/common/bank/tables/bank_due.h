@@ -1,4 +1,4 @@
-/* When orders are due, and warnings about those that come too early. */
+/* When orders are due, and whether the account covers them. */
 #ifndef APPS_COMMON_BANK_TABLES_BANK_DUE_H
 #define APPS_COMMON_BANK_TABLES_BANK_DUE_H
 
@@ -25,10 +25,6 @@ int32_t bank_announced_day(const struct bank_invoices *invoices, const char *par
  * contract still waits for the payer's transfer, or for its statement. Each has the due date of its
  * next direct debit, or INT32_MAX. TIMEOUT. */
 err bank_read_recent_returns(struct bank_tables *b, int32_t today, json_t *ret) ERR_MUST_USE;
-
-/* Warns of debits before an invoice's due date, on standard error, one line per due date. */
-void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
-                     const struct match_order *debits, size_t count, int32_t day);
 
 /* Warns if these transfers and the open ones exceed the balance of all bookings. TIMEOUT.
  * Only then does it set *ret, to a new object with both amounts. */

@@ -254,7 +254,8 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
 
 /* ---- its life ---- */
 
-/* An inherited list has the contract's account in the row of a predecessor. */
+/* An inherited list has the contract's account in the row of a predecessor. That serves to read
+ * statements, but no new order may move money through it unless --own names it. */
 static err find_inherited_own(struct bank_tables *b)
 {
     const char *party = bank_tables_signer(b, "bank_order");
@@ -263,9 +264,11 @@ static err find_inherited_own(struct bank_tables *b)
     for (size_t i = 0; i < earlier.count && b->own == NULL; i++) {
         b->own = holders_find(&b->holders, arena_text(&b->arena, earlier.names[i]));
     }
-    if (b->own != NULL) {
-        report_warning("the list has no row for %s, so the account of her predecessor %s is used",
-                       party, b->own->party);
+    if (b->own != NULL && b->settings.for_orders) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "the list has no row for %s, only one for her predecessor %s; add her row "
+                        "with the contract's account, and store the list",
+                        party, b->own->party);
     }
     return err_ok();
 }

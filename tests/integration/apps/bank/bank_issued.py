@@ -203,6 +203,10 @@ def after_recovery(desk: Desk) -> None:
         lambda: desk.export("--dry-run", profile=bench.role(OWN))["recovery"],
         "the date of the recovery", holds=lambda found: "resumed_from" in found)
     equal(recovery["epoch"], 2, "the office learns of the recovery")
+    later = json.loads(desk.run("export", "--due", str(desk.day + datetime.timedelta(7)), "--json",
+                                code=1).stdout)
+    equal((ordered(later), {one["who"] for one in later["left"] if one["cause"] == "lost"}),
+          ({}, set(ordered(sent))), "another due date repeats no lost order")
     equal(sorted(desk.export("--dry-run")["recovery"]["lost"]),
           [batch["batch"] for batch in sent["batches"]], "the lost batches are named")
     refused = desk.run("export", "--due", str(desk.day), "--except", "home",

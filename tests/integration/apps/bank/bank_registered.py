@@ -179,8 +179,9 @@ def main(bench: Any, _args: object) -> None:
     os.environ["CONCORDAT_DIRECTORY"] = os.path.join(bench.folder, "directory")
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=HOMES)
-    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
     desk = open_desk(bench)
+    desk.store()
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "directory.rules"))
     registered_by_another(desk)
     desk.stores_changes = False
     store(desk, "--checker", CHECKER)

@@ -323,7 +323,7 @@ def execute_order_without_id(story, claim, line):
     def book(*options, entry=None):
         if entry:
             options += (story.write("plain.csv", f"date,amount,iban\n{entry}\n"),
-                        "--save-mapping", story.folder / f"mapping-{entry[:10]}.yaml")
+                        "--save-mapping", story.folder / f"mapping-{entry[:16]}.yaml")
         report, said = output(story, PAYER, "bank", "import", CARE, "--json", *options)
         assert report, said
         report = json.loads(report)
@@ -334,11 +334,12 @@ def execute_order_without_id(story, claim, line):
                 for family in ("payable", "arrears")]
 
     correct(story, claim, 2, line | {"minutes": 120}, "59.24", "It was 2 hours")
-    warning = "receipts are not booked"
-    check(warning not in order_for_bram(story, "--dry-run")[2], "a set-off alone is no warning")
+    [stray] = book(entry=f"{story.today()},14.80,{play_bank.iban('NL', 79)}")
+    equal(order_for_bram(story)[:2], ([], ["unbooked_receipt"]),
+          "nothing is set off beside a receipt that may repay the debt")
+    book(f"--skip={stray['ref']}")
+    [first] = order_for_bram(story)[0]
     [receipt] = book(entry=f"{story.today()},14.81,{play_bank.iban('NL', 78)}")
-    [first], _, said = order_for_bram(story)
-    check(f"{warning}: {receipt['ref']}" in said, "one beside a waiting receipt is: " + said)
     book(f"--assign={receipt['ref']}={BRAM}")
     story.run("bank", "withdraw", CARE, first["batch"], party=PAYER)
     story.submit(PAYER, CARE, "refund", holder=BRAM, keep="0 EUR")

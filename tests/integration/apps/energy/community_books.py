@@ -108,10 +108,14 @@ def adjustments(c):
 
 
 def warnings_to_close_again(c):
-    commands = (("community", "report", c.contract),
-                ("bank", "export", c.contract, "--due", DUE, "--dry-run"))
     remedy = f"close it again with `concordat community close {c.contract} 2022-Q4`"
-    return [remedy in c.run(*command).stderr for command in commands]
+    done = c.run("bank", "export", c.contract, "--due", DUE, "--dry-run", "--json", code=(0, 1))
+    report = json.loads(done.stdout)
+    left = {one["who"] for one in report["left"] if remedy in one["why"]}
+    ordered = {order["who"] for batch in report["batches"] for order in batch["orders"]}
+    equal((done.returncode, left & ordered), (1 if left else 0, set()),
+          "whoever was billed wrongly gets no order, and the exit code says so")
+    return [remedy in c.run("community", "report", c.contract).stderr, bool(left)]
 
 
 def corrected_rate(c):
@@ -140,21 +144,20 @@ def corrected_rate(c):
 
 
 def announced_debits(c):
-    def exported(due, *more):
+    def exported(due):
         [report] = c.lines("bank", "export", c.contract, "--only=collect",
-                           "--dry-run", "--due", due, *more)
+                           "--dry-run", "--due", due)
         return {order["who"]: (order["amount"], batch["due"])
                 for batch in report["batches"] for order in batch["orders"]}
 
     proposed = c.lines("bank", "list-due", c.contract)[0]["collect"]["due"]
-    orders = exported(proposed, "--as-announced")
+    orders = exported(proposed)
     debtor = c.party(4)
     [debit] = dues(c, debtor)["payments"]
     equal(orders[debtor], (f"{debit['cents'] / 100:.2f} EUR", debit["day"]),
           "the proposed file takes what her dues state, on their day")
     early = str(day(proposed) - datetime.timedelta(6))
-    check(debtor in exported(early) and debtor not in exported(early, "--as-announced"),
-          "--as-announced debits nobody before her day")
+    check(debtor not in exported(early), "nobody is debited before her day")
 
 
 def orders_under_way(c):

@@ -69,8 +69,12 @@ class Community:
                                      code=(0, 1)).stdout
 
     def bank_files(self, party: str, due: datetime.date) -> list[str]:
-        report = json.loads(self.run(party, "bank", "export", self.name, f"--due={due}", "--json",
-                                     "--out", self.people + ".out").stdout)
+        export = ["bank", "export", self.name, f"--due={due}", "--out", self.people + ".out"]
+        if party == NEW:
+            check(f"predecessor {OLD}" in self.run(party, *export, code=2).stderr,
+                  "her predecessor's account is not used unless it is named")
+            export.append(f"--own={OLD}")
+        report = json.loads(self.run(party, *export, "--json").stdout)
         harness.note(f"{party} orders {ordered(report)}")
         return [batch["file"] for batch in report["batches"]]
 
@@ -95,6 +99,8 @@ class HostedCommunity(Community):
     def __init__(self, bench: Any, name: str, gateway: Gateway) -> None:
         super().__init__(bench, name)
         self.gateway = gateway
+        with open(self.people, "a", encoding="utf-8", newline="") as f:
+            f.write(f"{NEW},Successor,{self.ibans[OLD]},,,{play_bank.CREDITOR}\r\n")
         self.job(OLD, "directory-store", {}, list=self.people)
 
     def sign(self, party: str, *lines: str) -> bytes:
@@ -235,7 +241,8 @@ def hand_over(clock: Any, communities: list[Community]) -> None:
 
 
 def replace_list(c: HostedCommunity, folder: Path) -> None:
-    Path(c.people).write_text(Path(c.people).read_text("utf-8").replace(OLD, NEW), "utf-8")
+    rows = Path(c.people).read_text("utf-8").splitlines(keepends=True)
+    Path(c.people).write_text("".join(row for row in rows if not row.startswith(OLD)), "utf-8")
     c.job(NEW, "directory-store", {}, list=c.people)
     for suffix in "csv", "db":
         (folder / f"{OLD}.{suffix}").unlink()

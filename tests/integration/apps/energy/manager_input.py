@@ -154,8 +154,10 @@ def bank_files(town):
     town.write("people.csv", text.replace("-ID\n", "-ID;Hobby\n").replace(";\n", ";;a\0b\n"))
     town.run(*store)
     early = str(datetime.date.today() + datetime.timedelta(7))
-    check(f"of mill.ida that are not due until {due}" in
-          town.run(*export, early, "--dry-run").stderr, "an early debit names the due date")
+    report = json.loads(town.run(*export, early).stdout)
+    equal((report["batches"], [(one["cause"], one["payable"]) for one in report["left"]
+                               if one["who"] == "mill.ida"]),
+          ([], [("later", due)]), "she is not debited before the announced day, which is named")
     done = town.run(*export, due)
     check("warning" not in done.stderr, "a debit on the due date gets no warning")
     xml = Path(json.loads(done.stdout)["batches"][0]["file"]).read_text()

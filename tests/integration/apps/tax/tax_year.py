@@ -375,9 +375,9 @@ def failed_debits(city):
     city.bank.give_back(city.bank.take(path)[-1], batch.day)
     advised(city.bank.write(str(city.work / "return.xml"), batch.day, batch.day), is_too_late=True)
 
-    def debited(*options):
+    def debited():
         day = batch.day + datetime.timedelta(7)
-        report = city.run(f"bank export {TAX} --due {day} --dry-run --json {' '.join(options)}")
+        report = city.run(f"bank export {TAX} --due {day} --dry-run --json")
         return [order["who"] for one in json.loads(report.splitlines()[0])["batches"]
                 for order in one["orders"]]
 
@@ -388,8 +388,8 @@ def failed_debits(city):
     check("Ne virez pas" not in letter and "ne sera pas prélevée" not in letter,
           "the letter does not contradict itself")
     equal(waits_for_letter(city, "TF-9"), False, "the letter ends the task")
-    equal(("TF-9" in debited("--as-announced"), "TF-9" in debited()), (False, True),
-          "as announced, he is not debited on top of his transfer")
+    check("TF-9" not in debited(),
+          "he is not debited on top of his transfer")
     city.go("10-08")
     equal(city.dues(OMAR, OMAR)["TF-9"][0][1], str(batch.day + datetime.timedelta(14)),
           "he has 14 days from the return")
@@ -398,7 +398,7 @@ def failed_debits(city):
     city.go(f"{batch.day:%m-%d}")
     (city.work / "report.xml").write_text(play_bank.status_report(batch, "10", "AM04"))
     city.run(f"bank import {TAX} report.xml")
-    equal(("TF-9" in debited("--as-announced"), "TF-9" in debited()), (False, True),
+    check("TF-9" not in debited(),
           "nor is he debited on top after a rejection for lack of funds on the due date")
 
     _, replacement = order("11-10")

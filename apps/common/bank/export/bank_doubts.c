@@ -1,0 +1,206 @@
+#include "apps/common/bank/export/bank_doubts.h"
+
+#include "apps/common/bank/export/bank_export_run.h"
+#include "input/json_access.h"
+
+#define CAUSE_OUTDATED "outdated"
+#define CAUSE_LOST "lost"
+#define CAUSE_RETURN "unbooked_return"
+#define CAUSE_RECEIPT "unbooked_receipt"
+#define CAUSE_LOWERED "lowered"
+
+struct bank_doubts bank_doubts_new(void)
+{
+    return (struct bank_doubts){.outdated = {.parties = json_object(), .periods = json_array()},
+                                .lost = {json_object(), json_object()},
+                                .returns = json_object(),
+                                .set_offs = json_object(),
+                                .lowered = json_object()};
+}
+
+void bank_doubts_done(struct bank_doubts *d)
+{
+    json_decref(d->outdated.parties);
+    json_decref(d->outdated.periods);
+    json_decref(d->lost[false]);
+    json_decref(d->lost[true]);
+    json_decref(d->returns);
+    json_decref(d->set_offs);
+    json_decref(d->lowered);
+}
+
+/* ---- finding them ---- */
+
+err bank_doubts_add_lost(struct bank_export *x, const char *batch)
+{
+    const bool collects = bytes_has_prefix(bytes_text(batch), bytes_text("DD"));
+    const struct bank_tables_batch lost = {
+        .name = batch, .collects = collects, .made_s = BANK_NOT_ORDERED};
+    struct bank_file file;
+    const err e = bank_file_find(x->tables, &x->archive, &lost, &file);
+    for (size_t i = 0; i < file.count && !failed(e); i++) {
+        json_set_text(x->doubts.lost[collects], file.payments[i].who, batch);
+    }
+    bank_file_done(&file);
+    return e;
+}
+
+bool bank_doubts_restores(const struct bank_export *x, const char *who, bool collects)
+{
+    const char *batch = json_get_text_or_null(x->doubts.lost[collects], who);
+    return batch != NULL &&
+           bytes_has_prefix(bytes_text(batch), bytes_text(bank_export_name_prefix(x, collects)));
+}
+
+static bool is_given_as(const json_t *payment, const char *key, const char *value)
+{
+    return value != NULL && value[0] != '\0' && strcmp(json_get_text(payment, key), value) == 0;
+}
+
+void bank_doubts_add_return(struct bank_export *x, const char *ref, const json_t *payment)
+{
+    const struct bank_tables *b = x->tables;
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        const struct sepa_holder *account = holders_find(&b->holders, o->holder);
+        if (o->cents <= 0 || account == NULL) {
+            continue;
+        }
+        if (is_given_as(payment, "end_to_end", o->id) ||
+            is_given_as(payment, "mandate", account->mandate) ||
+            is_given_as(payment, "iban", account->iban)) {
+            json_set_text(x->doubts.returns, o->holder, ref);
+        }
+    }
+}
+
+bool bank_doubts_defer_set_off(struct bank_export *x, const char *who, int64_t cents)
+{
+    if (x->unbooked_receipts.count > 0) {
+        json_set_int(x->doubts.set_offs, who, cents);
+    }
+    return x->unbooked_receipts.count > 0;
+}
+
+/* ---- their causes ---- */
+
+static struct bank_obstacle outdated(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    const char *period = json_string_value(json_array_get(x->doubts.outdated.periods, 0));
+    return (struct bank_obstacle){
+        .cause = CAUSE_OUTDATED,
+        .why = arena_printf(&b->arena,
+                            "%s has changed since it was billed; close it again with `concordat "
+                            "community close %s %s`",
+                            period, b->law.name, period)};
+}
+
+static struct bank_obstacle lost(struct bank_export *x, const char *batch)
+{
+    return (struct bank_obstacle){
+        .cause = CAUSE_LOST,
+        .why = arena_printf(&x->tables->arena,
+                            "%s was issued, but the ledger has lost its orders. Export with its "
+                            "due date, which records them again; if the bank never got that file, "
+                            "add --release WHO",
+                            batch)};
+}
+
+static struct bank_obstacle unbooked_return(struct bank_export *x, const char *ref)
+{
+    return (struct bank_obstacle){
+        .cause = CAUSE_RETURN,
+        .why = arena_printf(&x->tables->arena,
+                            "the return %s is not booked, and may be an objection; book or skip "
+                            "it with `bank import`",
+                            ref)};
+}
+
+static struct bank_obstacle unbooked_receipt(struct bank_export *x)
+{
+    struct arena *a = &x->tables->arena;
+    return (struct bank_obstacle){
+        .cause = CAUSE_RECEIPT,
+        .why = arena_printf(a,
+                            "a debt would be set off while these receipts are not booked: %s. One "
+                            "may repay it, so book or skip them with `bank import`",
+                            name_list_text(&x->unbooked_receipts, a))};
+}
+
+static struct bank_obstacle lowered(struct bank_export *x, const char *claim)
+{
+    return (struct bank_obstacle){
+        .cause = CAUSE_LOWERED,
+        .why = arena_printf(&x->tables->arena,
+                            "the transfer includes money for claim %s that officers doubt or have "
+                            "found too much; they must correct the claim, if need be again with "
+                            "the same days",
+                            claim)};
+}
+
+struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct match_order *order,
+                                          bool collects)
+{
+    const struct bank_doubts *d = &x->doubts;
+    const char *batch = json_get_text_or_null(d->lost[collects], order->who);
+    const char *returned = json_get_text_or_null(d->returns, order->holder);
+    const char *claim = json_get_text_or_null(d->lowered, order->who);
+    if (bank_doubts_restores(x, order->who, collects)) {
+        return (struct bank_obstacle){0}; /* the bank has that order already */
+    }
+    if (batch != NULL && !bank_export_names(&x->options->release, order)) {
+        return lost(x, batch);
+    }
+    if (d->outdated.everybody || json_object_get(d->outdated.parties, order->who) != NULL) {
+        return outdated(x);
+    }
+    if (collects && returned != NULL) {
+        return unbooked_return(x, returned);
+    }
+    if (json_object_get(d->set_offs, order->who) != NULL) {
+        return unbooked_receipt(x);
+    }
+    return claim != NULL ? lowered(x, claim) : (struct bank_obstacle){0};
+}
+
+/* ---- the report ---- */
+
+static bool has_cause(const json_t *left, const char *cause)
+{
+    return strcmp(json_get_text(left, "cause"), cause) == 0;
+}
+
+static void leave_set_offs(struct bank_export *x)
+{
+    json_auto_t *rest = json_copy(x->doubts.set_offs);
+    JSON_EACH (one, x->report->left) {
+        if (has_cause(one, CAUSE_RECEIPT)) {
+            json_object_del(rest, json_get_text(one, "who"));
+        }
+    }
+    for (void *at = json_object_iter(rest); at != NULL; at = json_object_iter_next(rest, at)) {
+        bank_export_leave(x, json_object_iter_key(at), false,
+                          json_integer_value(json_object_iter_value(at)), unbooked_receipt(x));
+    }
+}
+
+void bank_doubts_report(struct bank_export *x)
+{
+    static const char *const CAUSES[] = {CAUSE_OUTDATED, CAUSE_LOST, CAUSE_RETURN, CAUSE_RECEIPT,
+                                         CAUSE_LOWERED};
+    struct arena *a = &x->tables->arena;
+    leave_set_offs(x);
+    for (size_t i = 0; i < sizeof CAUSES / sizeof *CAUSES; i++) {
+        struct name_list names = {0};
+        JSON_EACH (one, x->report->left) {
+            if (has_cause(one, CAUSES[i])) {
+                name_list_add(&names, json_get_text(one, "who"), a);
+            }
+        }
+        if (names.count > 0) {
+            report_error("nothing is ordered for %s, since the amount is in doubt; the report has "
+                         "the cause",
+                         name_list_text(&names, a));
+        }
+    }
+}
