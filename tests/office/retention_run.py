@@ -470,8 +470,8 @@ def check_files(scene):
     equal(len(scene.keys("bram", CARE, "bank_item")), 1, "H2: so does the order that paid it")
     equal(scene.files_naming("gone"), [], "E1: no file names the client who left")
     kept = (scene.directory / "bank-kept.json").read_text()
-    equal(("Name held" in kept, "Name nobody" in kept), (True, False),
-          "of the unbooked entries, only the held person's stays")
+    equal(("Name held" in kept, "Name nobody" in kept), (True, True),
+          "entries that were never booked stay")
     equal(([entry["name"] for entry in directory["doubtful_entries"]], "MME SAVER NAME" in kept),
           (["MME SAVER NAME"], True), "a later entry with an erased person's name is only listed")
     rejections = json.loads((scene.directory / "bank-rejections.json").read_text())["orders"]

@@ -1,6 +1,6 @@
-/* Expires what the bank commands note in a contract's folder (docs/reference/bank.md): entries that
- * were never booked, the reasons why orders failed, and the accounts of bookings. Reasons of
- * failures are in the session's `why`. */
+/* Expires what the bank commands note in a contract's folder (docs/reference/bank.md): decisions
+ * about entries, the reasons why orders failed, and the accounts of bookings. An entry that was
+ * never booked is an open case, and stays. Reasons of failures are in the session's `why`. */
 #ifndef APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
 #define APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
 
@@ -19,23 +19,17 @@ struct expired_entries {
     int32_t floor;
     /* Private. */
     json_t *file;
-    json_t *old; /* [{entry, folded: [PAYMENT], payers: {PARTY: true}, stays}] */
+    json_t *old; /* the days of the kept entries from before the floor */
 };
 
 /* Finds the kept entries from before the floor. Free it either way. CORRUPT. */
 err expired_entries_find(struct expired_entries *e) ERR_MUST_USE;
 
-/* Adds to a set whoever, in any of the folder's lists, such an entry may belong to.
- * If the folder has no list, an entry may be anybody's, and all stay. */
-err expired_entries_find_people(struct expired_entries *e, json_t *people) ERR_MUST_USE;
-
-/* After that: those of the people in this set stay, and those that quote a number in the other. */
-void expired_entries_spare(struct expired_entries *e, const json_t *held, json_t *numbers);
-
 size_t expired_entries_count(const struct expired_entries *e);
 
-/* Also deletes the decisions of those days. The folder is locked since they were found. IO. */
-err expired_entries_delete(struct expired_entries *e) ERR_MUST_USE;
+/* Deletes the decisions from before the floor, except those of these entries' days. The folder is
+ * locked since they were found. IO. */
+err expired_decisions_delete(struct expired_entries *e) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void expired_entries_done(struct expired_entries *e);

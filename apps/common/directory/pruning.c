@@ -182,7 +182,6 @@ struct concerned {
     json_t *by_document; /* a set for each of the documents */
     json_t *by_person;   /* a set for each of those to erase; see in_force_circle */
     json_t *held;        /* set */
-    json_t *numbers;     /* set: of the old documents that stay */
 };
 
 static err find_concerned(struct pruning *p, const struct concerned *c)
@@ -201,8 +200,7 @@ static err find_concerned(struct pruning *p, const struct concerned *c)
         json_array_append_new(c->by_person, circle);
         json_object_update(c->people, circle);
     }
-    TRY(stored_list_status(&p->list.stored));
-    return expired_entries_find_people(&p->entries, c->people);
+    return stored_list_status(&p->list.stored);
 }
 
 /* Whoever the register does not name in its answer counts as held. */
@@ -229,11 +227,6 @@ static void remove_held(json_t *people, const json_t *held)
     }
 }
 
-static const char *number_at(const json_t *documents, size_t index)
-{
-    return json_get_text_or_null(json_array_get(documents, index), "number");
-}
-
 /* `concerns` has a set of people for each item. */
 static void remove_concerning(json_t *items, const json_t *concerns, const json_t *held)
 {
@@ -251,13 +244,6 @@ static void spare(struct pruning *p, const struct concerned *c)
     remove_concerning(p->people, c->by_person, c->held);
     remove_held(p->idle, c->held);
     remove_held(p->marks, c->held);
-    for (size_t i = 0; i < json_array_size(p->archived.old); i++) {
-        json_object_set_new(c->numbers, number_at(p->archived.old, i), json_true());
-    }
-    for (size_t i = 0; i < json_array_size(p->documents); i++) {
-        json_object_del(c->numbers, number_at(p->documents, i));
-    }
-    expired_entries_spare(&p->entries, c->held, c->numbers);
 }
 
 static err spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
@@ -274,8 +260,7 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
     const struct concerned c = {.people = json_object(),
                                 .by_document = json_array(),
                                 .by_person = json_array(),
-                                .held = json_deep_copy(held),
-                                .numbers = json_object()};
+                                .held = json_deep_copy(held)};
     err e = find_concerned(p, &c);
     if (!failed(e) && archivist != NULL && !p->request.dry_run) {
         e = ask_register(holds, archivist, &c);
@@ -287,7 +272,6 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
     json_decref(c.by_document);
     json_decref(c.by_person);
     json_decref(c.held);
-    json_decref(c.numbers);
     return e;
 }
 
@@ -319,7 +303,7 @@ static err find_still_named(struct pruning *p)
     return failed(e) ? e : stored_list_status(&p->list.stored);
 }
 
-/* Older entries go with this pruning. That one of them stays could reveal a hold. */
+/* The older entries are reported anyway, as open cases. */
 static err find_doubtful_entries(struct pruning *p)
 {
     const struct pruning_request *r = &p->request;
@@ -435,7 +419,7 @@ err pruning_delete(struct pruning *p)
         TRY(archive_remove(&p->archive, json_array_get(p->documents, i)));
     }
     TRY(sent_prune(&p->archive));
-    TRY(expired_entries_delete(&p->entries));
+    TRY(expired_decisions_delete(&p->entries));
     TRY(expired_origins_delete(r->folder, r->floor, &r->law->session->why));
     if (reads_all_orders(p)) {
         TRY(expired_reasons_delete(r->folder, p->texts, &r->law->session->why));

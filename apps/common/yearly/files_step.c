@@ -108,9 +108,7 @@ static void note_idle(struct yearly *y, const struct yearly_contract *c, const s
 
 static bool has_work(const struct pruning *p)
 {
-    return json_array_size(p->documents) + json_array_size(p->people) +
-               expired_entries_count(&p->entries) >
-           0;
+    return json_array_size(p->documents) + json_array_size(p->people) > 0;
 }
 
 static err delete_files(struct yearly *y, const struct yearly_contract *c, struct pruning *p,

@@ -98,7 +98,7 @@ static void print_directory(const json_t *d, bool is_preview)
     }
     printf("\n");
     if (json_get_int(d, "kept_entries") > 0) {
-        printf("    unbooked bank entries %s: %lld\n", is_preview ? "to delete" : "deleted",
+        printf("    old bank entries that stay until they are booked or skipped: %lld\n",
                json_get_int(d, "kept_entries"));
     }
     directory_print_names("    ", is_preview ? "people to erase" : "people erased",

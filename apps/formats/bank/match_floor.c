@@ -41,7 +41,7 @@ bool match_floor_take(struct match *m, const struct line *l)
             const char *why = arena_printf(
                 &m->arena,
                 "%s; if the money still counts, record it with a later date, then give --skip "
-                "'%s'; `retention run` deletes it",
+                "'%s'",
                 cause, l->ref);
             match_leave(m, l, why)->cause = cause;
         }
