@@ -344,8 +344,8 @@ json_t *edited_table_report_kept(json_t *edits, struct findings *f)
             }
             if (is_kept) {
                 json_array_append(numbers, json_object_get(meter, "meter"));
-                find_warning(f, NULL, bytes_text(json_get_text_or_null(meter, "meter")),
-                             "the file lacks a later edit of this meter, which stays in the list");
+                find_note(f, NULL, bytes_text(json_get_text_or_null(meter, "meter")),
+                          "the file lacks a later edit of this meter, which stays in the list");
             }
         }
     }

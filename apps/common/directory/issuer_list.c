@@ -222,8 +222,8 @@ static err refuse_differences(const struct loading *l, const json_t *parties)
     }
     TRY(stored_list_status(&l->list.stored));
     for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
-        report_warning("the details of %s differ from those signed on the ledger",
-                       json_string_value(json_array_get(parties, i)));
+        report_error("the details of %s differ from those signed on the ledger",
+                     json_string_value(json_array_get(parties, i)));
     }
     if (all_lost) {
         return err_fail(l->why, ERR_CONFLICT,

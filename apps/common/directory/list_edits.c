@@ -146,10 +146,10 @@ static void apply_cells(json_t *record, struct people *people, struct person *p,
         }
         replaced[group_of(c)] |= verdicts[c] == REPLACED;
         if (verdicts[c] == REPLACED && upload != NULL) {
-            find_warning(upload->findings, &p->at, bytes_text(new_value(cell_of(record, c))),
-                         "this value was entered for %s after the last upload, and the file "
-                         "replaces it",
-                         p->cells[PEOPLE_PARTY]);
+            find_note(upload->findings, &p->at, bytes_text(new_value(cell_of(record, c))),
+                      "this value was entered for %s after the last upload, and the file "
+                      "replaces it",
+                      p->cells[PEOPLE_PARTY]);
         }
     }
     for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {

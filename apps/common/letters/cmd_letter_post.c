@@ -198,32 +198,34 @@ static err read_files(struct archive *a, const struct given *g, struct arena *ar
     return e;
 }
 
-/* A job's page has checked them already. */
-static void warn_of_outdated(struct directory_command *c, struct archive *a)
+/* A letter that asks for another payment than is due must not be posted. A job's page has checked
+ * them already. */
+static err check_up_to_date(struct directory_command *c, struct archive *a)
 {
     if (c->folder.in_job) {
-        return;
+        return err_ok();
     }
     json_t *letters = json_array();
     json_auto_t *report = json_pack("{so}", "letters", letters);
     for (size_t i = 0; i < document_count(c->given); i++) {
         json_array_append_new(letters, json_pack("{ss}", "document", documents_of(c->given)[i]));
     }
-    if (failed(overtaken_add(a, given_value(c->given, "directory"), true, report))) {
-        report_warning("the letters may be outdated: %s", c->session.why.text);
-    }
+    TRY(overtaken_add(a, given_value(c->given, "directory"), true, report));
     JSON_EACH (one, letters) {
         if (json_object_get(one, "outdated") != NULL) {
-            report_warning("the payments of %s have changed since it was written; write it "
-                           "again with `concordat letter write`, and post that version",
-                           json_get_text_or_null(one, "document"));
-        } else if (json_object_get(one, "change") != NULL) {
+            return err_fail(&c->session.why, ERR_CONFLICT,
+                            "the payments of %s have changed since it was written; write it "
+                            "again with `concordat letter write`, and post that version",
+                            json_get_text_or_null(one, "document"));
+        }
+        if (json_object_get(one, "change") != NULL) {
             report_warning("the recipient of %s %s; post it with a new statement from "
                            "`concordat letter write statement`",
                            json_get_text_or_null(one, "document"),
                            change_text(json_get_text_or_null(one, "change")));
         }
     }
+    return err_ok();
 }
 
 static err print_letters(struct directory_command *c, struct archive *a)
@@ -238,8 +240,8 @@ static err print_letters(struct directory_command *c, struct archive *a)
     struct bytes *files = arena_new(&arena, count, sizeof *files);
     TRY(read_files(a, c->given, &arena, files));
     TRY(writer->join(files, count, &joined, why));
+    TRY(check_up_to_date(c, a));
     TRY(output_save(path, &joined, NULL, why));
-    warn_of_outdated(c, a);
     if (c->given->json) {
         show_json_line(json_pack("{sI}", "letters", (json_int_t)count));
     } else {

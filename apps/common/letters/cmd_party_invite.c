@@ -181,7 +181,7 @@ static int open_as_officer(const struct given *g, struct session *s, struct key_
     }
     const err e = invitation_read_expiry(s, expiry);
     if (err_is(e, ERR_DENIED) && given_has(g, "lost")) {
-        report_warning("no key was revoked; `concordat key revoke` works on every ledger");
+        report_error("no key was revoked; `concordat key revoke` works on every ledger");
     }
     return failed(e) ? session_fail(s, e) : EXIT_DONE;
 }
@@ -359,8 +359,8 @@ static int invite_all(const struct given *g, const struct people *people)
     e = failed(e) ? e : finish_letters(&m.letters);
     output_free(m.letters.output);
     if (failed(e) && m.invited > 0 && wants_letters(g) && !check) {
-        report_warning("the letters are incomplete; `letter write invitation %s` writes them again",
-                       given_value(g, "out"));
+        report_error("the letters are incomplete; `letter write invitation %s` writes them again",
+                     given_value(g, "out"));
     }
     if (m.fd >= 0) {
         (void)close(m.fd);

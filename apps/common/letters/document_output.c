@@ -153,7 +153,7 @@ err output_keep_previous(const char *path, struct bytes content, struct errtext 
     if (rename(path, kept) != 0) {
         return cannot_write(kept, reterr);
     }
-    report_warning("an earlier print differs, and is kept as %s", kept);
+    report_note("an earlier print differs, and is kept as %s", kept);
     return err_ok();
 }
 

@@ -182,8 +182,17 @@ static void print_notices(struct issuing *run)
                             "may use",
     };
     for (size_t i = 0; i < ISSUING_NOTICES; i++) {
-        if (run->notices[i].count > 0) {
-            report_warning("%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
+        if (run->notices[i].count == 0) {
+            continue;
+        }
+        const char *names = name_list_text(&run->notices[i], &run->arena);
+        if (i == ISSUING_UNCONFIRMED && run->archive.as_issuer) {
+            report_error("%s: %s", names, TEXTS[i]);
+        } else if (i == ISSUING_REISSUED || i == ISSUING_REPLACED || i == ISSUING_HELD ||
+                   i == ISSUING_FOREIGN) {
+            report_note("%s: %s", names, TEXTS[i]);
+        } else {
+            report_warning("%s: %s", names, TEXTS[i]);
         }
     }
 }
@@ -215,7 +224,7 @@ void issuing_done(struct issuing *run)
     /* The next run only reprints these, and would not say that they are new. */
     if (!run->finished && run->issued > 0 && run->archive.as_issuer) {
         print_notices(run);
-        report_warning(
+        report_note(
             "documents issued before the failure: %zu; the next run reprints them and issues "
             "the rest",
             run->issued);

@@ -48,8 +48,8 @@ static void warn_of_groups(const struct list_import *m)
                 m->path, (unsigned long long)row->at.line);
         }
         if (m->options.split && m->rejected > 0) {
-            report_warning("only some parts are rejected. Correct their rows in place: to "
-                           "add, delete or move a row changes the other parts too");
+            report_note("only some parts are rejected. Correct their rows in place: to "
+                        "add, delete or move a row changes the other parts too");
         }
         return;
     }

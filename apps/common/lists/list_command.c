@@ -51,8 +51,8 @@ err list_command_send(struct list_command *c)
         return err_ok();
     }
     if (given_has(g, "out") && !m->by_state && !g->json) {
-        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
-                     "only the values were checked; the contract can still reject a signed row");
+        find_note(&m->findings, NULL, bytes_of(NULL, 0),
+                  "only the values were checked; the contract can still reject a signed row");
     }
     if (!given_has(g, "dry-run") || given_has(g, "out")) {
         TRY(list_import_submit(m));

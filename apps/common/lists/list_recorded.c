@@ -247,9 +247,9 @@ err list_import_find_recorded(struct list_import *m)
         TRY(find_rows_of_predecessors(m, owner));
     }
     if (m->there == 0 && m->options.check && m->options.batch == NULL) {
-        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
-                     "erased values can be guessed from request IDs; for personal data, give the "
-                     "same random, secret --batch in every run");
+        find_note(&m->findings, NULL, bytes_of(NULL, 0),
+                  "erased values can be guessed from request IDs; for personal data, give the "
+                  "same random, secret --batch in every run");
     }
     return err_ok();
 }

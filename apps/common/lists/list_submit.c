@@ -125,9 +125,9 @@ err list_import_simulate(struct list_import *m)
         }
         const err e = simulate(m, &request);
         if (err_is(e, ERR_DENIED) && m->session->refusal.reason != REASON_PAUSED) {
-            find_warning(&m->findings, NULL, bytes_of(NULL, 0),
-                         "only the values were checked, as the node refuses a dry run: %s",
-                         m->session->why.text);
+            find_note(&m->findings, NULL, bytes_of(NULL, 0),
+                      "only the values were checked, as the node refuses a dry run: %s",
+                      m->session->why.text);
             return err_ok();
         }
         TRY(e);

@@ -114,8 +114,8 @@ static void report_unused(struct reading *r, const struct row *row, const struct
         if (used && clean[0] != '\0') {
             list_check_nul(&r->list, i);
         } else if (!used) {
-            find_warning(r->findings, at, bytes_of(NULL, 0),
-                         "the column '%s' is not used on bills or in bank files", clean);
+            find_note(r->findings, at, bytes_of(NULL, 0),
+                      "the column '%s' is not used on bills or in bank files", clean);
         }
     }
 }

@@ -148,7 +148,7 @@ static void read_part(struct camt *c, struct archive *a, const char *path, const
         at.file = path;
         find_fault(c->findings, &at, NOTHING, "%s", why.text);
     } else if (kind != NULL) {
-        find_warning(c->findings, &at, NOTHING, "left out: %s", kind);
+        find_note(c->findings, &at, NOTHING, "left out: %s", kind);
     }
 }
 
@@ -262,7 +262,7 @@ void camt_read(struct camt *c, const char *path)
     }
     source_close(&s);
     if (c->statement_count > before && c->other[0] != '\0') {
-        find_warning(c->findings, &at, bytes_text(c->other), "another account; left out");
+        find_note(c->findings, &at, bytes_text(c->other), "another account; left out");
     } else if (c->other[0] != '\0') {
         find_fault(c->findings, &at, bytes_text(c->other), "a statement of another account than %s",
                    c->iban);

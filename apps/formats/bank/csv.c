@@ -478,8 +478,7 @@ static bool take_row(void *ctx, const struct row *row)
         return true;
     }
     if (is_remark(r, row, dated)) {
-        find_warning(r->camt->findings, &at, row->cells[0].text,
-                     "this row is not a payment; skipped");
+        find_note(r->camt->findings, &at, row->cells[0].text, "this row is not a payment; skipped");
         return true;
     }
     if (account.size > 0 && !statement_is_own(r->camt, account)) {

@@ -427,8 +427,8 @@ void list_mapping_report(const struct list *l, const struct list_options *option
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
             check_overlooked(l, m, i);
-            find_warning(l->findings, NULL, list_text(&l->header, i),
-                         "these columns are not sent to the ledger");
+            find_note(l->findings, NULL, list_text(&l->header, i),
+                      "these columns are not sent to the ledger");
         }
     }
 }

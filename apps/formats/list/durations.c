@@ -307,8 +307,8 @@ enum duration_end list_duration_of_cell(const struct list *l, const struct list_
         return DURATION_REFUSED;
     }
     if (!is_exact) {
-        find_warning(l->findings, LIST_AT(l, c->row), c->cell->text,
-                     "this duration is rounded to whole minutes");
+        find_note(l->findings, LIST_AT(l, c->row), c->cell->text,
+                  "this duration is rounded to whole minutes");
     }
     return DURATION_CONVERTED;
 }

@@ -58,17 +58,17 @@ static void check_field(const struct conversion *c, const struct row *row,
     const enum meter_side side = member_side(list_text(row, m->side));
     const bool implied = side == METER_ASK && c->mapping.numbered && m->meter != NO_COLUMN;
     if (implied && number_blank(text)) {
-        find_warning(l->findings, NULL, list_text(row, m->number),
-                     "consumers, because their rows have no price; a producer needs one, even 0");
+        find_note(l->findings, NULL, list_text(row, m->number),
+                  "consumers, because their rows have no price; a producer needs one, even 0");
     } else if (implied) {
-        find_warning(l->findings, NULL, list_text(row, m->number),
-                     "producers, because their rows have a price");
+        find_note(l->findings, NULL, list_text(row, m->number),
+                  "producers, because their rows have a price");
     } else if (c->personal && side != METER_ASK && number_blank(text) == (side == METER_PRODUCES)) {
         find_fault(l->findings, LIST_AT(l, row), list_text(row, m->side),
                    "a producer needs a price, and a consumer must have none");
         if (side == METER_CONSUMES && c->options->member_dates) {
-            find_warning(l->findings, NULL, bytes_of(NULL, 0),
-                         "what a consumer pays goes in a column 'Consumer price'");
+            find_note(l->findings, NULL, bytes_of(NULL, 0),
+                      "what a consumer pays goes in a column 'Consumer price'");
         }
     }
 }
@@ -109,14 +109,14 @@ static bool check_row(const struct conversion *c, const struct row *row, struct 
         return false;
     }
     if (ret->is_role) {
-        find_warning(l->findings, NULL, list_text(row, m->number),
-                     "these rows name roles, not members, and are skipped");
+        find_note(l->findings, NULL, list_text(row, m->number),
+                  "these rows name roles, not members, and are skipped");
         check_skipped_balance(c, row);
         return false;
     }
     if (m->meter != NO_COLUMN && number_blank(list_text(row, m->meter))) {
-        find_warning(l->findings, LIST_AT(l, row), list_text(row, m->number),
-                     "this member has no meter and is skipped");
+        find_note(l->findings, LIST_AT(l, row), list_text(row, m->number),
+                  "this member has no meter and is skipped");
         check_skipped_balance(c, row);
         return false;
     }
@@ -343,8 +343,8 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
             list_shares_prepare(l, f);
         }
         if (c.personal && f->column == NO_COLUMN && f->constant == NULL) {
-            find_warning(l->findings, NULL, f->field.name,
-                         "no column was found for these optional values, so they stay empty");
+            find_note(l->findings, NULL, f->field.name,
+                      "no column was found for these optional values, so they stay empty");
         }
     }
     for (size_t i = 0; i < count; i++) {

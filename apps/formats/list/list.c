@@ -156,8 +156,8 @@ static void keep_titles(struct list *l, size_t count)
     l->title_count = count;
     for (size_t i = 0; i < count; i++) {
         l->titles[i] = l->rows[i];
-        find_warning(l->findings, LIST_AT(l, &l->rows[i]), list_text(&l->rows[i], 0),
-                     "this row is above the header and is taken for a title");
+        find_note(l->findings, LIST_AT(l, &l->rows[i]), list_text(&l->rows[i], 0),
+                  "this row is above the header and is taken for a title");
     }
 }
 
@@ -181,11 +181,11 @@ bool list_find_header(struct list *l, list_score *score, void *ctx)
     for (size_t i = at + 1; i < l->count; i++) {
         const struct row row = l->rows[i];
         if (i + 1 == l->count && kept > 0 && is_total(&row)) {
-            find_warning(l->findings, LIST_AT(l, &row), list_text(&row, 0),
-                         "this row is skipped as a total");
+            find_note(l->findings, LIST_AT(l, &row), list_text(&row, 0),
+                      "this row is skipped as a total");
         } else if (rows_equal(&row, &l->header)) {
-            find_warning(l->findings, LIST_AT(l, &row), list_text(&row, 0),
-                         "this row repeats the header and is skipped");
+            find_note(l->findings, LIST_AT(l, &row), list_text(&row, 0),
+                      "this row repeats the header and is skipped");
         } else {
             l->rows[kept++] = row;
         }

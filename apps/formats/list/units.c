@@ -60,8 +60,8 @@ void list_take_unit_row(struct list *l, uint32_t column, struct bytes expected)
     l->units = l->rows[0];
     l->count--;
     memmove(l->rows, l->rows + 1, l->count * sizeof *l->rows);
-    find_warning(l->findings, LIST_AT(l, &l->units), list_text(&l->units, column),
-                 "this row is read as the units of the columns");
+    find_note(l->findings, LIST_AT(l, &l->units), list_text(&l->units, column),
+              "this row is read as the units of the columns");
 }
 
 static struct stated_unit read_title_row(const struct row *row, uint32_t column,
@@ -311,8 +311,8 @@ bool list_unit_of_cell(const struct list *l, const struct row *row, const struct
                      "the unit of '%s' is not stated; %s is assumed", heading,
                      print_unit(&unit, text));
     } else if (own.size == 0 && (u->by_row || !stated_unit_is_empty(&u->title))) {
-        find_warning(l->findings, header, bytes_of(NULL, 0), "numbers in '%s' are read as %s",
-                     heading, print_unit(&unit, text));
+        find_note(l->findings, header, bytes_of(NULL, 0), "numbers in '%s' are read as %s", heading,
+                  print_unit(&unit, text));
     }
     *ret = unit;
     return true;

@@ -191,9 +191,9 @@ static json_t *report_before_floor(struct report *u)
         json_array_append_new(entries, booking_json(u->books, &m->expired[i]));
     }
     if (m->expired_count > 0) {
-        report_warning("entries before the retention floor %s are neither booked nor kept; their "
-                       "bookings may have been deleted",
-                       bank_tables_day(u->books, m->floor));
+        report_note("entries before the retention floor %s are neither booked nor kept; their "
+                    "bookings may have been deleted",
+                    bank_tables_day(u->books, m->floor));
     }
     return json_pack("{s:s?,s:s,s:o}", "day",
                      m->floor == NO_DAY ? NULL : bank_tables_day(u->books, m->floor), "net",
