@@ -31,15 +31,35 @@ void bank_doubts_done(struct bank_doubts *d)
 
 /* ---- finding them ---- */
 
+/* A name such as DD260817-1-3FA9C1 has the way and the due date. */
+static bool batch_of_name(struct bank_tables *b, const char *name, struct bank_tables_batch *ret)
+{
+    *ret =
+        (struct bank_tables_batch){.name = name,
+                                   .collects = bytes_has_prefix(bytes_text(name), bytes_text("DD")),
+                                   .made_s = BANK_NOT_ORDERED};
+    if (strlen(name) < strlen("DD260817")) {
+        return false;
+    }
+    const char *due = arena_printf(&b->arena, "20%.2s-%.2s-%.2s", name + 2, name + 4, name + 6);
+    return rules_day_parse(bytes_text(due), &ret->due);
+}
+
 err bank_doubts_add_lost(struct bank_export *x, const char *batch)
 {
-    const bool collects = bytes_has_prefix(bytes_text(batch), bytes_text("DD"));
-    const struct bank_tables_batch lost = {
-        .name = batch, .collects = collects, .made_s = BANK_NOT_ORDERED};
-    struct bank_file file;
-    const err e = bank_file_find(x->tables, &x->archive, &lost, &file);
+    struct bank_tables *b = x->tables;
+    struct bank_tables_batch lost;
+    struct bank_file file = {0};
+    err e =
+        batch_of_name(b, batch, &lost) ? bank_file_find(b, &x->archive, &lost, &file) : err_ok();
+    if (!failed(e) && file.count == 0) {
+        e = err_fail(&b->session.why, ERR_CORRUPT,
+                     "the ledger has lost the orders of %s, and the archive cannot tell whom they "
+                     "concern; restore the directory from its backup",
+                     batch);
+    }
     for (size_t i = 0; i < file.count && !failed(e); i++) {
-        json_set_text(x->doubts.lost[collects], file.payments[i].who, batch);
+        json_set_text(x->doubts.lost[lost.collects], file.payments[i].who, batch);
     }
     bank_file_done(&file);
     return e;

@@ -398,6 +398,21 @@ def early_upload(desk: MandateDesk) -> None:
           "the export says from when banks take a file")
 
 
+def unbooked_objection(desk: MandateDesk) -> None:
+    """The statement with her objection comes before the one with the debit."""
+    desk.owe("ann")
+    debit = desk.send(desk.export())[desk.ibans["ann"]]
+    desk.statement()
+    desk.bank.give_back(debit, desk.next_day(), "MD06")
+    desk.book(desk.statement(), code=1)
+    desk.owe("ann", "bob")
+    desk.next_day()
+    report = desk.export(code=1)
+    equal(([one["cause"] for one in report["left"] if one["who"] == "ann"],
+           "ann" in ordered(report), "bob" in ordered(report)),
+          (["unbooked_return"], False, True), "she is not debited again, and the others are")
+
+
 def newer_event(bench: Any) -> None:
     contract_versions.deploy(bench, f"{harness.ROOT}/contracts/released/0.4/community.rules",
                              name="solar.rendered")
@@ -417,6 +432,7 @@ def mandates(bench: Any) -> None:
     executed_anyway(desk)
     lapse(desk)
     early_upload(desk)
+    unbooked_objection(desk)
 
 
 def main(bench: Any, _args: object) -> None:

@@ -170,7 +170,7 @@ def successor(desk: Desk, clock: Clock) -> None:
     now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(11)
     hand_over(desk, THIRD, now.astimezone(zoneinfo.ZoneInfo("Europe/Paris")).date())
     report = bench.json("bank", "export", SOLAR, "--due", debit["due"], "--out", desk.path("third"),
-                        profile=third)
+                        "--own", "tax.collector", profile=third)
     equal((report["batches"], len(report["open"]), blocked(report)), ([], 3, []),
           "a batch from the very day of a handover stays the predecessor's")
 
