@@ -390,8 +390,7 @@ def closed_account(desk: Desk, clock: Any) -> None:
     def without_archive() -> tuple[list[tuple[str, bool]], bool]:
         """How he is told to pay, and whether he is debited, where the rejected file is missing."""
         where = ("--directory", desk.path("no-archive"))
-        desk.bench.run("directory", "store", desk.contract, desk.people, "--owner",
-                       desk.own, *where)
+        desk.store(*where)
         cases = desk.bench.json("dues", "show", desk.contract, "bob", *where)["cases"]
         [payments] = (case["payments"] for case in cases if case["id"] == "X-2")
         return ([(one["method"], "debited_if_unpaid" in one) for one in payments],
