@@ -60,6 +60,9 @@ static const struct field_form EVENT_FORM[] = {
 };
 #define FORM_COUNT(form) (sizeof(form) / sizeof((form)[0]))
 
+/* What a request may hold, by the feature level that changed it. */
+enum dialect { DIALECT_LEVEL_1, DIALECT_LEVEL_2, DIALECT_LEVEL_6 };
+
 /* Reads the fields of one message and knows its place, for the message to the client. */
 struct reader {
     struct cursor c;
@@ -171,9 +174,6 @@ static err event_field(const struct reader *r, const struct wire_field *f, struc
     case EVENT_ACTION:
         return read_name(r, f, &e->action);
     case EVENT_ARGS:
-        if (f->bytes.size > ARGS_BYTES_MAX) {
-            return reader_fail(r, ERR_LIMIT, f->number, "longer than 262144 bytes");
-        }
         e->args = f->bytes;
         return err_ok();
     default:
@@ -186,9 +186,25 @@ static err event_field(const struct reader *r, const struct wire_field *f, struc
         return err_ok();
     }
 }
-static_assert(ARGS_BYTES_MAX == 262144, "the message above says so");
 
-static err event_read(struct bytes wire, uint32_t index, struct event *ret, struct errtext *reterr)
+size_t event_args_max(const struct event *e)
+{
+    const bool may_deploy = bytes_equal(e->contract, bytes_text("ledger")) &&
+                            (bytes_equal(e->action, bytes_text("contract_deploy")) ||
+                             bytes_equal(e->action, bytes_text("propose")));
+    return may_deploy ? DEPLOY_ARGS_BYTES_MAX : ARGS_BYTES_MAX;
+}
+
+static err args_check(const struct reader *r, const struct event *e, size_t size_max)
+{
+    return e->args.size <= size_max
+               ? err_ok()
+               : err_fail(r->reterr, ERR_LIMIT, "%sargs: longer than %zu bytes", path_of(r).text,
+                          size_max);
+}
+
+static err event_read(struct bytes wire, uint32_t index, enum dialect dialect, struct event *ret,
+                      struct errtext *reterr)
 {
     struct reader r = reader_of(wire, EVENT_FORM, FORM_COUNT(EVENT_FORM), reterr);
     r.list = "body.events";
@@ -202,7 +218,11 @@ static err event_read(struct bytes wire, uint32_t index, struct event *ret, stru
             break;
         }
         TRY(event_field(&r, &f, &e));
+        if (dialect < DIALECT_LEVEL_6) {
+            TRY(args_check(&r, &e, ARGS_BYTES_MAX));
+        }
     }
+    TRY(args_check(&r, &e, event_args_max(&e)));
     TRY(reader_need(&r, EVENT_CONTRACT));
     TRY(reader_need(&r, EVENT_ACTION));
     *ret = e;
@@ -258,14 +278,15 @@ static err body_field(const struct reader *r, const struct wire_field *f, struct
 static_assert(EVENTS_MAX == 4096, "the message above says so");
 
 /* Second pass: the first one counted and found every field well formed. */
-static err events_read(struct bytes wire, struct body *body, struct errtext *reterr)
+static err events_read(struct bytes wire, enum dialect dialect, struct body *body,
+                       struct errtext *reterr)
 {
     struct cursor c = cursor_of(wire);
     struct wire_field f;
     uint32_t at = 0;
     while (wire_next(&c, &f)) {
         if (f.number == BODY_EVENTS) {
-            TRY(event_read(f.bytes, at, &body->events[at], reterr));
+            TRY(event_read(f.bytes, at, dialect, &body->events[at], reterr));
             at++;
         }
     }
@@ -273,13 +294,13 @@ static err events_read(struct bytes wire, struct body *body, struct errtext *ret
     return err_ok();
 }
 
-/* Knows the first `field_count` fields. */
-static err body_read(struct bytes wire, size_t field_count, struct arena *a, struct body *ret,
+static err body_read(struct bytes wire, enum dialect dialect, struct arena *a, struct body *ret,
                      struct errtext *reterr)
 {
     if (wire.size > BODY_BYTES_MAX) {
         return err_fail(reterr, ERR_LIMIT, "body: longer than %d bytes", BODY_BYTES_MAX);
     }
+    const size_t field_count = dialect == DIALECT_LEVEL_1 ? BODY_SIGNERS : FORM_COUNT(BODY_FORM);
     struct reader r = reader_of(wire, BODY_FORM, field_count, reterr);
     r.list = "body";
     struct body body = {0};
@@ -300,7 +321,7 @@ static err body_read(struct bytes wire, size_t field_count, struct arena *a, str
     if (body.events == NULL) {
         return err_fail(reterr, ERR_LIMIT, "body.events: no room");
     }
-    TRY(events_read(wire, &body, reterr));
+    TRY(events_read(wire, dialect, &body, reterr));
     *ret = body;
     return err_ok();
 }
@@ -309,7 +330,7 @@ err body_decode(struct bytes wire, struct arena *a, struct body *ret, struct err
 {
     require(a != NULL);
     require(ret != NULL);
-    return body_read(wire, FORM_COUNT(BODY_FORM), a, ret, reterr);
+    return body_read(wire, DIALECT_LEVEL_6, a, ret, reterr);
 }
 
 static err signature_read(struct bytes wire, uint32_t index, struct signature *ret,
@@ -376,8 +397,8 @@ err envelope_read(struct bytes wire, struct envelope *ret, struct errtext *reter
     return reader_need(&r, ENVELOPE_BODY);
 }
 
-static err whole_read(struct bytes wire, size_t field_count, struct arena *a, struct envelope **ret,
-                      struct errtext *reterr)
+static err whole_read(struct bytes wire, enum dialect dialect, struct arena *a,
+                      struct envelope **ret, struct errtext *reterr)
 {
     require(a != NULL);
     require(ret != NULL);
@@ -389,7 +410,7 @@ static err whole_read(struct bytes wire, size_t field_count, struct arena *a, st
     if (e->signature_count == 0) {
         return err_fail(reterr, ERR_DENIED, "signatures: missing");
     }
-    TRY(body_read(e->body_bytes, field_count, a, &e->body, reterr));
+    TRY(body_read(e->body_bytes, dialect, a, &e->body, reterr));
     *ret = e;
     return err_ok();
 }
@@ -397,13 +418,19 @@ static err whole_read(struct bytes wire, size_t field_count, struct arena *a, st
 err envelope_decode(struct bytes wire, struct arena *a, struct envelope **ret,
                     struct errtext *reterr)
 {
-    return whole_read(wire, FORM_COUNT(BODY_FORM), a, ret, reterr);
+    return whole_read(wire, DIALECT_LEVEL_6, a, ret, reterr);
 }
 
 err envelope_decode_first(struct bytes wire, struct arena *a, struct envelope **ret,
                           struct errtext *reterr)
 {
-    return whole_read(wire, BODY_SIGNERS, a, ret, reterr);
+    return whole_read(wire, DIALECT_LEVEL_1, a, ret, reterr);
+}
+
+err envelope_decode_level_2(struct bytes wire, struct arena *a, struct envelope **ret,
+                            struct errtext *reterr)
+{
+    return whole_read(wire, DIALECT_LEVEL_2, a, ret, reterr);
 }
 
 static size_t event_inner_size(const struct event *e)

@@ -31,10 +31,13 @@ struct signature {
 
 struct event {
     struct bytes contract, action; /* 1 to NAME_BYTES_MAX octets of UTF-8 */
-    struct bytes args;             /* at most ARGS_BYTES_MAX; not looked into */
+    struct bytes args;             /* at most event_args_max; not looked into */
     bool has_legal_date;
     int32_t legal_date; /* days since 1970-01-01; 0 when absent */
 };
+
+/* ARGS_BYTES_MAX, or DEPLOY_ARGS_BYTES_MAX for the actions that can carry a contract. */
+size_t event_args_max(const struct event *e);
 
 struct body {
     uint8_t ledger_id[32];
@@ -65,6 +68,9 @@ err envelope_decode(struct bytes wire, struct arena *a, struct envelope **ret,
 /* The same as the first release read it, to which a body that names its signers is malformed. */
 err envelope_decode_first(struct bytes wire, struct arena *a, struct envelope **ret,
                           struct errtext *reterr) ERR_MUST_USE;
+/* The same as levels 2 to 5 read it, at which a deployment has ARGS_BYTES_MAX too. */
+err envelope_decode_level_2(struct bytes wire, struct arena *a, struct envelope **ret,
+                            struct errtext *reterr);
 #define ENVELOPE_ARENA_MAX (sizeof(struct envelope) + EVENTS_MAX * sizeof(struct event) + 64)
 
 /* The outer message alone: sets body_bytes and the signatures of ret, which is zeroed and may end

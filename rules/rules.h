@@ -245,6 +245,7 @@ struct rules_event {
     bool timer;                    /* fired by the ledger, not signed by anybody */
     bool moved;                    /* a pause has changed `now`, so `legal` stands as it is */
     bool timers_due;               /* more timers were due than may fire: rejected by 0.6 */
+    bool omits_balance;            /* from the reason of a rejection by 0.4 */
     uint64_t timers_waiting;       /* of this contract, the firing one not counted */
     uint32_t timers_max;           /* how many may wait; 0: RULES_TIMERS_WAITING_MAX */
     const struct raw *parsed;      /* instead of args, inside this folder only; NULL elsewhere */

@@ -16,6 +16,7 @@
 #include "crypto/sha256.h"
 #include "proto/service.h"
 #include "rules/tools/advice.h"
+#include "rules/tools/wrong_charges.h"
 
 /* ---- compiling ---- */
 
@@ -227,11 +228,21 @@ bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed
     return true;
 }
 
+bool law_charges_right(const struct law_file *file)
+{
+    struct rules_diag diag;
+    if (failed(rules_charges_check(file->program, &diag))) {
+        source_report_diag(law_file_loaded(file), SOURCE_CONTRACT, &diag);
+        return false;
+    }
+    return true;
+}
+
 bool law_text_tested(struct law_file *file, struct bytes text, const char *path)
 {
     file->path = path;
     file->program = compile_for_ledger(&file->env, text, path);
-    return file->program != NULL && law_own_tests_run(file, NULL, NULL);
+    return file->program != NULL && law_charges_right(file) && law_own_tests_run(file, NULL, NULL);
 }
 
 void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line)

@@ -72,6 +72,9 @@ struct source_file law_file_loaded(const struct law_file *file);
 /* Runs the tests in the contract itself, like test_files_run. */
 bool law_own_tests_run(const struct law_file *file, const void *ctx, test_passed *on_passed);
 
+/* Prints why not, if the contract would silently charge a wrong amount. */
+bool law_charges_right(const struct law_file *file);
+
 /* Compiles a text into such a file, and runs its examples. False: it was said why. */
 bool law_text_tested(struct law_file *file, struct bytes text, const char *path);
 

@@ -13,6 +13,7 @@
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/common/source_map.h"
+#include "rules/access/policy_leaks.h"
 #include "rules/access/policy_model.h"
 #include "rules/model/compile.h"
 #include "rules/tools/policy_tests.h"
@@ -38,8 +39,13 @@ static struct rules_policy *compile(const struct rules_program *program, struct 
 {
     struct rules_policy *policy = NULL;
     struct rules_diag diag;
+    struct errtext why;
     if (failed(rules_policy_compile(program, text, &policy, &diag))) {
         source_report_diag((struct source_file){path, text}, SOURCE_POLICY, &diag);
+    } else if (failed(rules_policy_leaks_check(policy, &why))) {
+        complain(EXIT_REFUSED, "%s: %s", path, why.text);
+        rules_policy_free(policy);
+        return NULL;
     }
     return policy;
 }

@@ -9,6 +9,7 @@
 #include "cli/common/policy_level.h"
 #include "cli/common/source_map.h"
 #include "cli/governance/contract_fit.h"
+#include "cli/governance/kept_policy.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
@@ -21,6 +22,7 @@
 struct policy_source {
     const char *path;                 /* NULL: there is none */
     bool named;                       /* by the user, rather than found beside the contract */
+    struct bytes kept;                /* the text instead of a file's, if it is not empty */
     const struct predecessor *before; /* the versions that are deployed first */
 };
 
@@ -112,6 +114,10 @@ static err check_imports(struct session *s, const struct rules_policy *policy,
 static err read_policy(struct session *s, const struct policy_source *source, uint32_t level,
                        struct bytes *ret)
 {
+    if (source->kept.size > 0) {
+        *ret = source->kept;
+        return err_ok();
+    }
     TRY(policy_file_read(source->path, &s->arena, ret, &s->why));
     if (failed(policy_level_check(*ret, level, &s->why))) {
         complain(EXIT_REFUSED, "%s: %s", source->path, s->why.text);
@@ -136,29 +142,42 @@ static err put_policy(struct session *s, const struct rules_program *program,
         policy_file_warn_sensitive(policy, status->closed_books);
     }
     policy_file_warn_retention(program, policy);
-    generated_warn((struct source_file){path, text}, SOURCE_POLICY);
-    source_report_expansion((struct source_file){path, text}, SOURCE_POLICY);
+    if (source->kept.size == 0) {
+        generated_warn((struct source_file){path, text}, SOURCE_POLICY);
+        source_report_expansion((struct source_file){path, text}, SOURCE_POLICY);
+    }
     rules_args_put_text(args, "policy", text);
     rules_policy_free(policy);
     return e;
 }
 
-/* A missing predecessor is left for the ledger to report. */
-static void warn_dropped_policy(struct session *s, const struct rules_facts *next,
-                                const struct predecessor *before)
+/* It is sent with the version, so that it is tested, voters see it, and any level keeps it. */
+static err put_kept_policy(struct session *s, const struct rules_program *program,
+                           const struct predecessor *before, struct buf *args)
 {
-    const struct predecessor *proposed = predecessors_find(before, next->contract);
-    struct bytes previous = proposed == NULL ? bytes_of(NULL, 0) : proposed->policy;
-    if (next->replaces > 0 &&
-        (proposed != NULL || !failed(deployment_fetch_policy(
-                                 s, next->contract, (uint64_t)next->replaces, &previous))) &&
-        previous.size > 0) {
-        report_warning("version %lld has a read policy and this version has none, so its "
-                       "readers lose access; `concordat contract get %.*s --version %lld --policy` "
-                       "prints it",
-                       (long long)next->replaces, BYTES_ARG(next->contract),
-                       (long long)next->replaces);
+    const struct rules_facts *f = rules_program_facts(program);
+    struct status_reply *status = NULL;
+    SCOPED(arena) a = arena_empty(SESSION_ARENA);
+    struct policy_source source = {
+        .path = arena_printf(&a, "<policy of version %lld>", (long long)f->replaces),
+        .before = before};
+    TRY(kept_policy_fetch(s, before, f->text, &a, &source.kept));
+    if (source.kept.size == 0) {
+        policy_file_warn_retention(program, NULL);
+        return err_ok();
     }
+    TRY(ask_status(s, &status));
+    const err e = put_policy(s, program, &source, status, args);
+    if (!failed(e)) {
+        report_note("version %lld keeps the read policy of version %lld", (long long)f->version,
+                    (long long)f->replaces);
+    } else if (s->why.text[0] == '\0') {
+        complain(EXIT_REFUSED,
+                 "version %lld cannot keep the read policy of version %lld; print it with "
+                 "`concordat contract get %.*s --policy`, adapt it, and give it as --policy",
+                 (long long)f->version, (long long)f->replaces, BYTES_ARG(f->contract));
+    }
+    return e;
 }
 
 static err put_policy_if_any(struct session *s, const struct rules_program *program,
@@ -166,9 +185,7 @@ static err put_policy_if_any(struct session *s, const struct rules_program *prog
 {
     struct status_reply *status = NULL;
     if (source->path == NULL) {
-        warn_dropped_policy(s, rules_program_facts(program), source->before);
-        policy_file_warn_retention(program, NULL);
-        return err_ok();
+        return put_kept_policy(s, program, source->before, args);
     }
     TRY(ask_status(s, &status));
     return put_policy(s, program, source, status, args);

@@ -8,7 +8,7 @@
 #define DEPLOYMENT_POLICY_OPTIONS                                                                  \
     {"policy", "FILE", "read policy; default: NAME.access beside NAME.rules", false},              \
     {                                                                                              \
-        "no-policy", NULL, "deploy without a read policy", false                                   \
+        "no-policy", NULL, "ignore NAME.access; a later version keeps the previous policy", false  \
     }
 
 /* For the command line FILE. */

@@ -13,7 +13,7 @@ cli_governance_dep = declare_dependency(
       'read_widening.c', 'restoration.c', 'template_upgrades.c', 'templates.c', 'timer_review.c',
       'brake_review.c', 'release.c', 'handover_review.c', 'margin_change.c', 'signature_count.c',
       'optional_contracts.c', 'predecessors.c', 'request_file.c', 'sentences.c',
-      'history.c', 'key_options.c', 'text_diff.c',
+      'history.c', 'kept_policy.c', 'key_options.c', 'text_diff.c',
       'proposal_proof.c', 'version_list.c', 'version_review.c',
     ),
     sentence_rows,

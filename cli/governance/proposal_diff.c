@@ -11,14 +11,17 @@
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
+#include "cli/governance/kept_policy.h"
 #include "cli/governance/margin_change.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/provenance_show.h"
+#include "cli/governance/read_widening.h"
 #include "cli/governance/sentences.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
 #include "input/json_access.h"
+#include "ledger/state/level.h"
 #include "rules/explain/placeholders.h"
 #include "rules/modules/notice.h"
 #include "rules/rules.h"
@@ -39,6 +42,20 @@ static err describe_policy(struct session *s, struct bytes contract, struct byte
     return err_ok();
 }
 
+static err add_opened(struct session *s, const struct proposal_shown *p,
+                      const struct rules_program *program, json_t *difference)
+{
+    const struct rules_facts *f = rules_program_facts(program);
+    struct get_contract_reply *now = NULL;
+    TRY(version_fetch(s, f->contract, (uint64_t)f->version, &now));
+    json_t *opened = read_opening(&(struct read_rules){program, now->policy},
+                                  &(struct read_rules){program, proposal_argument(p, "policy")});
+    if (opened != NULL) {
+        json_object_set_new(difference, "opens", opened);
+    }
+    return err_ok();
+}
+
 static err policy_difference(struct session *s, const struct proposal_shown *p,
                              struct proposal_diff *ret)
 {
@@ -49,8 +66,14 @@ static err policy_difference(struct session *s, const struct proposal_shown *p,
     ret->json =
         json_pack("{s:o,s:I,s:o}", "contract", show_text(name), "version", (json_int_t)version,
                   "policy", policy_show_json(deployed.programs[0], proposal_argument(p, "policy")));
+    const err e =
+        p->ended_height == 0 ? add_opened(s, p, deployed.programs[0], ret->json) : err_ok();
     law_done(&deployed);
-    return err_ok();
+    if (failed(e)) {
+        json_decref(ret->json);
+        ret->json = NULL;
+    }
+    return e;
 }
 
 /* The version, up to the replaced one, that would otherwise be in force on the heading's date. NULL
@@ -125,6 +148,25 @@ static void fill_titles(struct session *s, struct bytes text, json_t *parts, boo
     rules_registry_free(registry);
 }
 
+/* The proposal's own policy, or the one that its version keeps. */
+static err fetch_proposed_policy(struct session *s, const struct proposal_shown *p,
+                                 struct bytes *ret)
+{
+    const struct bytes text = proposal_argument(p, "text");
+    struct predecessor *before = NULL;
+    uint32_t level = 0;
+    *ret = proposal_argument(p, "policy");
+    if (ret->size > 0 || proposal_heading(text).replaces == 0) {
+        return err_ok();
+    }
+    TRY(session_level(s, &level));
+    if (level < LEVEL_6) {
+        return err_ok();
+    }
+    TRY(predecessors_fetch(s, proposal_awaited(p), &before));
+    return kept_policy_fetch(s, before, text, &s->arena, ret);
+}
+
 static err contract_difference(struct session *s, const struct proposal_shown *p,
                                struct proposal_diff *ret)
 {
@@ -133,13 +175,15 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     struct bytes old = bytes_of(NULL, 0);
     json_t *policy = NULL;
     struct get_contract_reply *replaced = NULL;
+    struct bytes proposed;
+    TRY(fetch_proposed_policy(s, p, &proposed));
     TRY(proposal_diff_fetch_replaced(s, proposal_awaited(p), text, &replaced));
     if (replaced != NULL) {
         old = replaced->text;
         policy = replaced->policy.size > 0 ? json_null() : NULL;
     }
-    if (proposal_argument(p, "policy").size > 0) {
-        TRY(describe_policy(s, text, proposal_argument(p, "policy"), &policy));
+    if (proposed.size > 0) {
+        TRY(describe_policy(s, text, proposed, &policy));
     }
     ret->json =
         json_pack("{s:o,s:I,s:o,s:o,s:o*}", "contract", show_text(bytes_text(heading.contract)),
@@ -151,8 +195,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     if (replaced != NULL && replaced->contract.version != heading.replaces) {
         json_set_int(ret->json, "compared_with", (json_int_t)replaced->contract.version);
     }
-    json_object_set_new(ret->json, "provenance",
-                        provenance_json(text, proposal_argument(p, "policy")));
+    json_object_set_new(ret->json, "provenance", provenance_json(text, proposed));
     if (p->ended_height == 0) {
         json_object_update_new(ret->json,
                                version_review_json_after(s, proposal_awaited(p), p->args));

@@ -439,9 +439,9 @@ static err send_action(struct session *s, const struct signers *signers, const c
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(args)};
     struct body body;
     struct submit_reply *r = NULL;
-    if (args->size > ARGS_BYTES_MAX || args->overflow) {
-        return err_fail(&s->why, ERR_LIMIT, "what is proposed is larger than %d bytes",
-                        ARGS_BYTES_MAX);
+    if (args->size > event_args_max(&event) || args->overflow) {
+        return err_fail(&s->why, ERR_LIMIT, "what is proposed is larger than %zu bytes",
+                        event_args_max(&event));
     }
     govern_body(&s->profile, &event, signers->list[0].party, &body);
     if (given_has(s->given, "out")) {

@@ -7,6 +7,7 @@
 #include "cli/template/template.h"
 #include "cli/template/tokens.h"
 #include "input/json_access.h"
+#include "rules/access/policy_model.h"
 #include "rules/access/rights.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
@@ -205,4 +206,41 @@ json_t *read_widening(const struct read_rules *before, const struct read_rules *
     json_decref(has.granted);
     json_decref(has.sensitive);
     return json_pack("{s:o,s:o}", "readers", readers, "not_sensitive", unmarked);
+}
+
+static struct rules_policy *policy_of(const struct read_rules *rules)
+{
+    struct rules_policy *policy = NULL;
+    struct rules_diag diag;
+    const err e = rules_policy_compile(rules->program, rules->policy, &policy, &diag);
+    return failed(e) ? NULL : policy;
+}
+
+/* `next` may be NULL. */
+static bool lifts_restriction(const struct rules_policy *old, const struct rules_policy *next)
+{
+    for (size_t i = 0; i < old->target_count; i++) {
+        const struct policy_target *had = old->targets[i];
+        const struct rules_subject subject = {.kind = had->kind, .name = had->name};
+        const struct policy_target *has = next == NULL ? NULL : policy_find_target(next, &subject);
+        if (had->only && (has == NULL || !has->only || (had->secret && !has->secret))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+json_t *read_opening(const struct read_rules *before, const struct read_rules *after)
+{
+    struct rules_policy *old = policy_of(before);
+    struct rules_policy *next = policy_of(after);
+    const bool lifts = old != NULL && lifts_restriction(old, next);
+    rules_policy_free(next);
+    rules_policy_free(old);
+    if (!lifts) {
+        return NULL;
+    }
+    json_t *opened = read_widening(before, after);
+    json_object_set_new(opened, "version", json_integer(after->program->facts.version));
+    return opened;
 }

@@ -15,4 +15,7 @@ struct read_rules {
 /* A new object: {"readers":{"everybody":["table member"]},"not_sensitive":["table case"]} */
 json_t *read_widening(const struct read_rules *before, const struct read_rules *after);
 
+/* The same, and `after`'s "version", if that lifts an `only` or `secret`; otherwise NULL. */
+json_t *read_opening(const struct read_rules *before, const struct read_rules *after);
+
 #endif

@@ -63,7 +63,7 @@ err restoration_describe_step(const struct restoration *r, const struct restorat
 {
     const struct restored *v = &step->version;
     return describe(r->contract, &(struct read_rules){v->program, v->policy}, step->rules_of,
-                    &(struct restore_match){true, true, v->notes}, ret);
+                    &(struct restore_match){true, !step->keeps_policy, v->notes}, ret);
 }
 
 /* The notes are in the session's arena. */
@@ -129,8 +129,9 @@ static err build_step(struct planner *p, struct restoration_step *step)
     struct loaded old = {0};
     struct buf args;
     TRY(load(r->contract, step->rules_of, r->registry, &old));
+    step->keeps_policy = old.policy.size == 0 && p->latest.policy.size > 0;
     const struct restore_request request = {
-        old.program, arena_copy(&r->arena, old.policy),
+        old.program, step->keeps_policy ? p->latest.policy : arena_copy(&r->arena, old.policy),
         step == r->steps ? p->latest.program : step[-1].version.program, step->effective, &p->env};
     const err e = restore_build(&request, &r->arena, &step->version, &p->session->why);
     rules_program_free(old.program);
@@ -145,10 +146,11 @@ static err build_step(struct planner *p, struct restoration_step *step)
         rules_args_put_text(&args, "policy", step->version.policy);
     }
     step->args = buf_bytes(&args);
-    return args.size <= ARGS_BYTES_MAX
+    return args.size <= DEPLOY_ARGS_BYTES_MAX
                ? err_ok()
                : err_fail(&p->session->why, ERR_LIMIT,
-                          "the restored contract and its policy exceed %d bytes", ARGS_BYTES_MAX);
+                          "the restored contract and its policy exceed %d bytes",
+                          DEPLOY_ARGS_BYTES_MAX);
 }
 
 static err plan_day(struct planner *p, const struct deployed_version *held)
@@ -164,8 +166,12 @@ static err plan_day(struct planner *p, const struct deployed_version *held)
                                &(struct read_rules){now.program, now.policy}, &match);
     step.displaced_text = arena_copy(&r->arena, now.program->facts.text);
     rules_program_free(now.program);
-    if (failed(e) || (match.rules && match.policy)) {
-        return e;
+    TRY(e);
+    struct get_contract_reply *restored = NULL;
+    TRY(version_fetch(p->session, bytes_text(r->contract->name), (uint64_t)step.rules_of,
+                      &restored));
+    if (match.rules && (match.policy || restored->policy.size == 0)) {
+        return err_ok();
     }
     if (r->count == UPGRADE_STEPS_MAX) {
         r->unplanned = held->effective;
@@ -179,6 +185,7 @@ static err plan_days(struct planner *p)
 {
     const struct version_history *h = &p->plan->contract->history;
     TRY(load(p->plan->contract, h->versions[h->count - 1].number, p->plan->registry, &p->latest));
+    p->latest.policy = arena_copy(&p->plan->arena, p->latest.policy);
     for (int32_t day = version_next_date(h, INT32_MIN); day < p->plan->unplanned;
          day = version_next_date(h, day)) {
         const struct deployed_version *held = version_in_force(h, h->count, day);

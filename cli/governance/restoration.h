@@ -20,6 +20,7 @@ struct restoration_step {
     struct restored version;
     struct bytes displaced_text;
     struct bytes args; /* of contract_deploy */
+    bool keeps_policy; /* the restored version had none, so the latest one's stays */
 };
 
 struct restoration {

@@ -8,12 +8,15 @@
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
 #include "cli/governance/handover_review.h"
+#include "cli/governance/kept_policy.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/proposals.h"
+#include "cli/governance/read_widening.h"
 #include "cli/governance/restoration.h"
 #include "cli/governance/timer_review.h"
 #include "clients/core/contract_fetch.h"
 #include "input/json_access.h"
+#include "ledger/state/level.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/timer_chains.h"
 
@@ -60,19 +63,21 @@ static void add_loop(void *search, const struct rules_lint_finding *found)
     }
 }
 
+static void add_stale_term(void *search, const struct rules_stale_term *stale)
+{
+    json_object_set_new(add_finding(search, "stale_terms", stale->line, stale->event), "term",
+                        show_text(stale->term));
+}
+
 static void review_loops(struct reviewer *r, const struct rules_program *p)
 {
     struct loop_search search = {r->result, rules_program_facts(p)};
     for (size_t i = 0; i < search.version->event_count; i++) {
-        struct rules_stale_term stale;
         if (rules_program_event(p, i)->clock) {
             rules_lint(p, i, &search, add_loop);
         }
-        if (rules_stale_term(p, i, &stale)) {
-            json_object_set_new(add_finding(&search, "stale_terms", stale.line, stale.event),
-                                "term", show_text(stale.term));
-        }
     }
+    rules_stale_terms(p, &search, add_stale_term);
 }
 
 /* Stops at a text that is not a later version of the same contract; the ledger reports it. */
@@ -149,6 +154,37 @@ static err review_restorations(struct reviewer *r, const struct contract_version
     return err_ok();
 }
 
+/* Fills in the policies that versions keep, and finds the first that lifts a restriction. */
+static err review_policies(struct reviewer *r, const struct contract_versions *c)
+{
+    const struct deployed_version *last = &c->history.versions[c->history.count - 1];
+    struct get_contract_reply *deployed = NULL;
+    struct rules_diag diag;
+    uint32_t level = 0;
+    TRY(session_level(r->session, &level));
+    TRY(version_fetch(r->session, bytes_text(c->name), (uint64_t)last->number, &deployed));
+    if (deployed->policy.size == 0) {
+        return err_ok();
+    }
+    struct rules_program *program = law_compile_deployed(deployed->text, r->registry, &diag);
+    struct read_rules before = {program, deployed->policy};
+    json_t *opened = NULL;
+    for (size_t i = 0; program != NULL && i < r->count; i++) {
+        const int64_t version = rules_program_facts(r->added[i])->version;
+        if (r->policies[i].size == 0 && level >= LEVEL_6) {
+            r->policies[i] = kept_policy_for(before.policy, version, &r->arena);
+        }
+        const struct read_rules after = {r->added[i], r->policies[i]};
+        opened = opened != NULL ? opened : read_opening(&before, &after);
+        before = after;
+    }
+    rules_program_free(program);
+    if (opened != NULL) {
+        json_object_set_new(r->result, "opens", opened);
+    }
+    return err_ok();
+}
+
 static err review_handover(struct reviewer *r, const struct version_list *deployed)
 {
     json_auto_t *kept = json_array();
@@ -176,7 +212,11 @@ static err review(struct reviewer *r, const struct bytes *args, size_t count)
     const struct version_history after = history_after(r, &c->history);
     review_date(r, &after);
     review_timers(r, first->contract, &after);
+    TRY(review_policies(r, c));
     TRY(review_restorations(r, c));
+    if (json_object_get(r->result, "restores") != NULL) {
+        json_object_del(r->result, "opens"); /* a restoration names its new readers itself */
+    }
     return review_handover(r, &deployed);
 }
 
@@ -272,7 +312,7 @@ static void say(struct printer *p, const char *line)
     if (p->text != NULL) {
         p->text = arena_printf(p->reader->arena, "%s%s\n", p->text, line);
     } else if (p->to_stderr) {
-        report_warning("%s", line);
+        report_note("%s", line);
     } else {
         printf("%s%s\n", p->lines++ == 0 ? "\n" : "", line);
     }
@@ -280,24 +320,19 @@ static void say(struct printer *p, const char *line)
 
 static void warn(struct printer *p, const char *line)
 {
-    say(p, TOLD(p->reader, WORD_WARNING,
-                p->to_stderr ? arena_printf(p->reader->arena, "%s: %s", p->contract, line) : line));
+    if (p->to_stderr) {
+        report_warning("%s: %s", p->contract, line);
+    } else {
+        say(p, TOLD(p->reader, WORD_WARNING, line));
+    }
 }
 
-static void print_restoration(struct printer *p, const json_t *one)
+static void print_widening(struct printer *p, const char *version, const json_t *widening)
 {
     const struct reader *r = p->reader;
-    const char *version = text_of(p, one, "version");
-    const json_t *widening = json_object_get(one, "widening");
     const json_t *unmarked = json_object_get(widening, "not_sensitive");
-    const bool same_policy = json_get_bool(one, "same_policy");
     const char *reader;
     json_t *data;
-    say(p, TOLD(r, same_policy ? WORD_RESTORES : WORD_RESTORES_RULES, version,
-                text_of(p, one, "rules_of")));
-    if (text_of(p, one, "adapted")[0] != '\0') {
-        say(p, TOLD(r, WORD_RESTORES_ADAPTED, text_of(p, one, "adapted")));
-    }
     json_object_foreach(json_object_get(widening, "readers"), reader, data)
     {
         warn(p, TOLD(r, WORD_READS_MORE, version, reader, joined(p, data)));
@@ -305,6 +340,19 @@ static void print_restoration(struct printer *p, const json_t *one)
     if (json_array_size(unmarked) > 0) {
         warn(p, TOLD(r, WORD_NOT_SENSITIVE, version, joined(p, unmarked)));
     }
+}
+
+static void print_restoration(struct printer *p, const json_t *one)
+{
+    const struct reader *r = p->reader;
+    const char *version = text_of(p, one, "version");
+    const bool same_policy = json_get_bool(one, "same_policy");
+    say(p, TOLD(r, same_policy ? WORD_RESTORES : WORD_RESTORES_RULES, version,
+                text_of(p, one, "rules_of")));
+    if (text_of(p, one, "adapted")[0] != '\0') {
+        say(p, TOLD(r, WORD_RESTORES_ADAPTED, text_of(p, one, "adapted")));
+    }
+    print_widening(p, version, json_object_get(one, "widening"));
 }
 
 static void print_kept_roles(struct printer *p, const json_t *one)
@@ -361,7 +409,9 @@ static void print_review(const json_t *review, struct printer *p)
     const json_t *loops = json_object_get(review, "multiplying");
     const json_t *stale = json_object_get(review, "stale_terms");
     const json_t *kept = json_object_get(review, "kept_roles");
+    const json_t *opens = json_object_get(review, "opens");
     p->contract = text_of(p, review, "contract");
+    print_widening(p, text_of(p, opens, "version"), opens);
     for (size_t i = 0; i < json_array_size(kept); i++) {
         print_kept_roles(p, json_array_get(kept, i));
     }

@@ -7,7 +7,7 @@
 #include "base/err.h"
 
 enum {
-    SETTINGS_BYTES_MAX = 64 << 10, /* they are repeated in the contract, which has 256 KiB */
+    SETTINGS_BYTES_MAX = 64 << 10, /* they are repeated in the contract, which has 512 KiB */
     SETTINGS_COUNT_MAX = 256,      /* ten times those of the largest delivered template */
     SETTING_VALUES_MAX = 128,      /* of a term: ten years of monthly prices */
     SETTING_TEXT_MAX = 256,        /* bytes of a key or value */

@@ -6,10 +6,12 @@
 #include "cli/template/tokens.h"
 #include "cli/template/values.h"
 #include "crypto/sha256.h"
+#include "rules/access/policy_leaks.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/tools/policy_tests.h"
 #include "rules/tools/test_file.h"
+#include "rules/tools/wrong_charges.h"
 
 enum { HASH_TEXT_SIZE = 2 * RULES_HASH_SIZE + 1, COMMENT_BYTES_MAX = 4096 };
 
@@ -396,7 +398,7 @@ static err test_policy(const struct rules_program *program, struct bytes text,
     struct rules_diag diag;
     int64_t steps = RULES_TESTS_STEPS_MAX;
     err e = rules_policy_compile(program, text, &policy, &diag);
-    e = failed(e) ? compile_error(&diag, reterr) : e;
+    e = failed(e) ? compile_error(&diag, reterr) : rules_policy_leaks_check(policy, reterr);
     for (size_t i = 0; !failed(e) && i < rules_policy_facts(policy)->test_count; i++) {
         rules_policy_test_run(policy, i, &steps, &result);
         e = test_result(&result, reterr);
@@ -408,7 +410,11 @@ static err test_policy(const struct rules_program *program, struct bytes text,
 err template_test(const struct contract_template *t, struct errtext *reterr)
 {
     struct rules_test_result result;
+    struct rules_diag diag;
     int64_t steps = RULES_TESTS_STEPS_MAX;
+    if (failed(rules_charges_check(t->program, &diag))) {
+        return compile_error(&diag, reterr);
+    }
     for (size_t i = 0; i < t->program->test_count; i++) {
         rules_test_run(t->program, i, &steps, &result);
         TRY(test_result(&result, reterr));

@@ -70,7 +70,7 @@ uint32_t template_parts_on(const struct contract_template *t,
 /* The first feature level at which it compiles with these parts; UINT32_MAX if there is none. */
 uint32_t template_level_needed(const struct contract_template *t, uint32_t on);
 
-/* Compiles the policy, and runs the tests of the contract and the policy. Fails with INVALID. */
+/* Checks the contract and its policy as a deployment does, and runs their tests. INVALID. */
 err template_test(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */

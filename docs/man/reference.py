@@ -43,6 +43,7 @@ LIMITS = {
     "Requests": {
         "BODY_BYTES_MAX": "Size of a signed request body",
         "ARGS_BYTES_MAX": "Size of one event's arguments",
+        "DEPLOY_ARGS_BYTES_MAX": "The same for a deployment or its proposal, from level 6",
         "EVENTS_MAX": "Events per request and per block",
         "SIGNATURES_MAX": "Signatures per request",
         "REQUEST_STEPS_MAX": "Steps per request (sum of the events' static bounds)",
@@ -86,7 +87,7 @@ LIMITS = {
         "MEASURES_MAX": "Measures",
     },
     "Contracts": {
-        "CONTRACT_BYTES_MAX": "Size of a contract's source",
+        "CONTRACT_BYTES_MAX": "Size of a contract's source; 256 KiB below level 6",
         "CONTRACTS_MAX": "Contract versions per ledger, below level 3",
         "LEVEL_3_CONTRACTS_MAX": "The same from level 3",
         "RULES_STEPS_MAX": "Steps per event",

@@ -190,6 +190,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
         .args = timer->args,
         .timer = true,
         .moved = timer->postponed,
+        .omits_balance = level_at_least(l, ap->head.height, LEVEL_6),
         .timers_waiting = timers_waiting(&l->timers, timer->contract),
         .timers_max = capacity_timers(l, ap->head.height),
     };
@@ -320,6 +321,7 @@ void apply_evaluate(struct ledger *l, uint32_t index, struct rules_out *ret)
         .legal = legal_of(l, event),
         .args = event->args,
         .timers_due = apply_timers_delay(l, event->contract),
+        .omits_balance = level_at_least(l, ap->head.height, LEVEL_6),
     };
     if (program == NULL || !civil_day_valid(ev.legal)) {
         refuse_event(l, &ev, event, known, ret);

@@ -13,7 +13,7 @@ struct telling {
     struct arena *arena; /* of the answer */
     struct ledger_explanation *ret;
     uint8_t salt[32];
-    struct rules_event event; /* what was judged; views in the arena */
+    struct rules_event event;       /* what was judged; views in the arena */
     struct read_observer *observer; /* or NULL */
 };
 
@@ -115,8 +115,7 @@ struct owners {
 static const struct rules_program *owner_then(void *ctx, struct bytes contract)
 {
     const struct owners *o = ctx;
-    const struct ledger_contract *newest =
-        contracts_find(&o->l->contracts, contract, 0, o->height);
+    const struct ledger_contract *newest = contracts_find(&o->l->contracts, contract, 0, o->height);
     return newest == NULL ? NULL : newest->program;
 }
 
@@ -226,6 +225,7 @@ static err recompute(struct telling *t, struct errtext *reterr)
         return differs(t, reterr);
     }
     take_head(t, &head);
+    t->event.omits_balance = level_at_least(t->l, t->ret->record.record.height, LEVEL_6);
     return again(t, &replay, reterr);
 }
 

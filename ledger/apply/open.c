@@ -94,8 +94,8 @@ static err found_contracts(struct ledger *l, struct errtext *reterr)
         }
         const struct ledger_contract *contract = NULL;
         struct errtext why = {{0}};
-        enum deploy_end end =
-            contracts_deploy(&l->contracts, l->genesis->contracts[i], 0, l->batch, &contract, &why);
+        enum deploy_end end = contracts_deploy(&l->contracts, l->genesis->contracts[i], 0, NULL,
+                                               l->batch, &contract, &why);
         if (end == DEPLOY_USES && level_at_least(l, 0, LEVEL_3) && ++deferred < left) {
             continue;
         }

@@ -40,6 +40,12 @@ void deed_reject(struct deed *d, const char *clause, const char *fmt, ...)
 /* Adds a remedy to the rejection, from level 3 on: earlier messages are frozen. */
 void deed_advise(struct deed *d, const char *remedy);
 
+/* The name of a renamed command for a recorded message: below level 6, the name is frozen. */
+static inline const char *deed_command(const struct deed *d, const char *former, const char *name)
+{
+    return ledger_level(d->l) >= LEVEL_6 ? name : former;
+}
+
 /* Reads an action that institutions decide together, and its arguments; false: rejected. */
 bool deed_take(struct deed *d, struct bytes action, struct bytes args);
 

@@ -53,13 +53,14 @@ void govern_authority_add(struct deed *d)
     if (known != NULL && known->ended_height != 0) {
         deed_reject(d, "10.2",
                     "it was ended in block %llu, and never counts again: make another one "
-                    "(`concordat keygen authority`)",
-                    (unsigned long long)known->ended_height);
+                    "(`concordat %s`)",
+                    (unsigned long long)known->ended_height,
+                    deed_command(d, "keygen authority", "ca keygen"));
     } else if (known != NULL) {
         deed_reject(d, "10.2", "%s has this authority already", d->institution);
     } else if (authorities_count(row) >= CA_CERTS_MAX) {
-        deed_reject(d, "10.3", "%s has %d authorities: end one first (`concordat authority end`)",
-                    d->institution, CA_CERTS_MAX);
+        deed_reject(d, "10.3", "%s has %d authorities: end one first (`concordat %s`)",
+                    d->institution, CA_CERTS_MAX, deed_command(d, "authority end", "ca revoke"));
     } else {
         authority_add(d->l, row, der);
         effect(d, "authority_add", "14", hash);
@@ -73,16 +74,16 @@ void govern_authority_end(struct deed *d)
     sha256(d->args[ARG_AUTHORITY].data, d->args[ARG_AUTHORITY].size, hash);
     struct ledger_authority *known = authority_find(row, hash);
     if (known == NULL) {
-        deed_reject(d, "10.4", "%s has no such authority; `concordat authority list` shows all",
-                    d->institution);
+        deed_reject(d, "10.4", "%s has no such authority; `concordat %s` shows all", d->institution,
+                    deed_command(d, "authority list", "ca list"));
     } else if (known->ended_height != 0) {
         deed_reject(d, "10.4", "it was ended in block %llu already",
                     (unsigned long long)known->ended_height);
     } else if (authorities_count(row) == 1) {
         deed_reject(d, "10.5",
                     "it is the last authority of %s, and nobody of it would get in any more: add "
-                    "the next one first (`concordat authority add`)",
-                    d->institution);
+                    "the next one first (`concordat %s`)",
+                    d->institution, deed_command(d, "authority add", "ca add"));
     } else {
         authority_end(d->l, row, known);
         effect(d, "authority_end", "15", hash);

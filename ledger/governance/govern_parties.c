@@ -195,8 +195,8 @@ static struct party *party_to_revoke(struct deed *d)
     if (!voted && d->agreed < deed_quorum(d).needed) {
         deed_reject(d, "3.2",
                     "the party belongs to %s, which has left; a majority revokes its keys with "
-                    "`concordat propose action key_revoke`",
-                    party->institution);
+                    "`concordat %s action key_revoke`",
+                    party->institution, deed_command(d, "propose", "proposal new"));
         return NULL;
     }
     return party;

@@ -454,6 +454,11 @@ static bool predecessor_good(struct deed *d, struct deed *asked, const struct pr
  * one. */
 static bool asked_good(struct deed *d, struct deed *asked, const struct proposals_open *open)
 {
+    if (d->args[ARG_ARGS].size > ARGS_BYTES_MAX &&
+        deed_action(d->args[ARG_ACTION]) != ACTION_DEPLOY) {
+        deed_reject(d, "0.1", "args.args: longer than %d bytes", ARGS_BYTES_MAX);
+        return false;
+    }
     if (deed_take(asked, d->args[ARG_ACTION], d->args[ARG_ARGS]) && dates_good(d, asked) &&
         trial_good(d, asked) && predecessor_good(d, asked, open)) {
         if (asked->action == ACTION_DEPLOY && d->l->apply.texts++ >= TEXTS_MAX) {

@@ -65,8 +65,18 @@ static enum schema_signed signers_of(enum authority authority)
     return SCHEMA_BY_MAJORITY;
 }
 
-static struct schema_type type_of(const struct argument_form *form)
+/* Of an argument that has no size of its own. */
+static uint32_t bytes_max(enum govern_arg arg, uint32_t level)
 {
+    if (level >= LEVEL_6 && arg == ARG_TEXT) {
+        return CONTRACT_BYTES_MAX;
+    }
+    return level >= LEVEL_6 && arg == ARG_ARGS ? DEPLOY_ARGS_BYTES_MAX : ARGS_BYTES_MAX;
+}
+
+static struct schema_type type_of(enum govern_arg arg, uint32_t level)
+{
+    const struct argument_form *form = deed_argument_form(arg);
     if (form->kind == RULES_ARG_BOOL || form->kind == RULES_ARG_INT) {
         return (struct schema_type){.kind = form->kind == RULES_ARG_INT ? SCHEMA_INT : SCHEMA_BOOL};
     }
@@ -74,7 +84,7 @@ static struct schema_type type_of(const struct argument_form *form)
     return (struct schema_type){
         .kind = form->kind == RULES_ARG_TEXT ? SCHEMA_STRING : SCHEMA_BYTES,
         .min_bytes = (uint32_t)form->size,
-        .max_bytes = form->size == 0 ? ARGS_BYTES_MAX : (uint32_t)form->size,
+        .max_bytes = form->size == 0 ? bytes_max(arg, level) : (uint32_t)form->size,
     };
 }
 
@@ -86,7 +96,8 @@ static struct schema_event event_of(const struct action_form *form, uint32_t lev
         const struct argument_form *argument = deed_argument_form((enum govern_arg)i);
         const uint64_t bit = UINT64_C(1) << i;
         if ((deed_action_arguments(form, level) & bit) != 0) {
-            fields[count++] = (struct schema_field){bytes_text(argument->name), type_of(argument),
+            fields[count++] = (struct schema_field){bytes_text(argument->name),
+                                                    type_of((enum govern_arg)i, level),
                                                     (form->needed & bit) == 0};
         }
     }

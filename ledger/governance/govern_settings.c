@@ -68,9 +68,8 @@ void govern_setting_change(struct deed *d)
     const enum setting setting = setting_find(d->args[ARG_NAME]);
     uint64_t value = 0;
     if (setting >= ledger_settings_count(d->l)) {
-        deed_reject(d, "24.1",
-                    "args.name: there is no such setting; `concordat setting list` "
-                    "shows all");
+        deed_reject(d, "24.1", "args.name: there is no such setting; `concordat %s` shows all",
+                    deed_command(d, "setting list", "ledger list-settings"));
     } else if (setting == SETTING_ZONE) {
         zone_check(d);
     } else {
@@ -103,9 +102,8 @@ void govern_measure_add(struct deed *d)
     const uint32_t level = ledger_level(d->l);
     err e = measures_try(&d->l->measures, d->args[ARG_LINE], level, &registry, &why);
     if (err_is(e, ERR_LIMIT)) {
-        deed_reject(d, "26.3",
-                    "%.100s, and none ever goes: count in one of them (`concordat setting list`)",
-                    why.text);
+        deed_reject(d, "26.3", "%.100s, and none ever goes: count in one of them (`concordat %s`)",
+                    why.text, deed_command(d, "setting list", "ledger list-settings"));
     } else if (err_is(e, ERR_EXISTS)) {
         deed_reject(d, "26.2",
                     "args.line: %.200s, and stays so since balances rest on it: count in that, or "

@@ -29,8 +29,9 @@ static bool refused_find(struct deed *d, struct timer *ret)
     if (position < 0 || !timers_refused_find(&d->l->timers, d->args[ARG_CONTRACT],
                                              (uint64_t)position, &d->l->apply.event_arena, ret)) {
         deed_reject(d, "30.1",
-                    "args.position: the contract has no refused timer there; `concordat timers` "
-                    "lists those that are kept");
+                    "args.position: the contract has no refused timer there; `concordat %s` "
+                    "lists those that are kept",
+                    deed_command(d, "timers", "timer list"));
     }
     return d->clause == NULL;
 }

@@ -113,7 +113,7 @@ static err proposal_decode(uint64_t number, struct bytes value, struct ledger_pr
     p.state = (enum ledger_proposal_state)cursor_u8(&c);
     p.institution = cursor_sized(&c, NAME_BYTES_MAX);
     p.action = cursor_sized(&c, NAME_BYTES_MAX);
-    p.args = cursor_sized(&c, ARGS_BYTES_MAX);
+    p.args = cursor_sized(&c, DEPLOY_ARGS_BYTES_MAX);
     p.note = cursor_sized(&c, PROPOSAL_NOTE_BYTES_MAX);
     p.trial = cursor_sized(&c, NAME_BYTES_MAX);
     p.closes = (int64_t)cursor_u64(&c);

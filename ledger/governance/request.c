@@ -85,8 +85,10 @@ enum reason request_decode(const struct ledger *l, const struct request_input *i
     *ret = (struct request){0};
     struct envelope *envelope = NULL;
     struct errtext why = {{0}};
-    bool named = level_at_least(l, input->height, LEVEL_2);
-    err e = (named ? envelope_decode : envelope_decode_first)(input->wire, a, &envelope, &why);
+    const uint32_t level = level_at(&l->levels, input->height);
+    err e = level >= LEVEL_6   ? envelope_decode(input->wire, a, &envelope, &why)
+            : level >= LEVEL_2 ? envelope_decode_level_2(input->wire, a, &envelope, &why)
+                               : envelope_decode_first(input->wire, a, &envelope, &why);
     if (input->hash != NULL) {
         memcpy(ret->hash, input->hash, sizeof(ret->hash));
     } else {

@@ -12,6 +12,7 @@
 #include "ledger/tables/range.h"
 #include "rules/host/compact.h"
 #include "rules/host/lookup.h"
+#include "rules/tools/wrong_charges.h"
 
 enum { CONTRACT_VALUE_VERSION = 1 };
 
@@ -438,7 +439,13 @@ static enum deploy_end checks(const struct contracts *c, const struct rules_prog
     return failed(tests_run(program, reterr)) ? DEPLOY_TEST : DEPLOY_OK;
 }
 
-/* On success, the caller owns *ret. */
+static enum deploy_end check_last(const struct deploy_check *last,
+                                  const struct rules_program *program)
+{
+    return last == NULL || last->passes(last->ctx, program) ? DEPLOY_OK : DEPLOY_POLICY;
+}
+
+/* The caller owns *ret, also after a failure. */
 static enum deploy_end compile_new(struct contracts *c, struct bytes text, uint64_t height,
                                    struct rules_program **ret, struct errtext *reterr)
 {
@@ -452,7 +459,8 @@ static enum deploy_end compile_new(struct contracts *c, struct bytes text, uint6
     }
     struct rules_diag diag;
     const struct rules_env env = env_at(c, height);
-    if (failed(rules_compile(&env, text, ret, &diag))) {
+    if (failed(rules_compile(&env, text, ret, &diag)) ||
+        (env.level >= LEVEL_6 && failed(rules_charges_check(*ret, &diag)))) {
         (void)err_fail(reterr, ERR_INVALID, "%u:%u: %s", diag.line, diag.column, diag.message);
         return DEPLOY_TEXT;
     }
@@ -460,23 +468,25 @@ static enum deploy_end compile_new(struct contracts *c, struct bytes text, uint6
 }
 
 enum deploy_end contracts_check_early(struct contracts *c, struct bytes text, uint64_t height,
-                                      struct errtext *reterr)
+                                      const struct deploy_check *last, struct errtext *reterr)
 {
     struct rules_program *program = NULL;
     enum deploy_end end = compile_new(c, text, height, &program, reterr);
     end = end == DEPLOY_OK ? checks(c, program, true, reterr) : end;
+    end = end == DEPLOY_OK ? check_last(last, program) : end;
     rules_program_free(program);
     return end;
 }
 
 enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_t height,
-                                 struct kv_batch *batch, const struct ledger_contract **ret,
-                                 struct errtext *reterr)
+                                 const struct deploy_check *last, struct kv_batch *batch,
+                                 const struct ledger_contract **ret, struct errtext *reterr)
 {
     require(ret != NULL);
     struct rules_program *program = NULL;
     enum deploy_end end = compile_new(c, text, height, &program, reterr);
     end = end == DEPLOY_OK ? checks(c, program, false, reterr) : end;
+    end = end == DEPLOY_OK ? check_last(last, program) : end;
     if (end != DEPLOY_OK || batch == NULL) {
         rules_program_free(program);
         return end;

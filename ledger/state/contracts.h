@@ -35,7 +35,7 @@ struct contract_entry {
     struct arena arena; /* of all but the program and the text */
     struct arena text_arena;
     struct spill_region *program_pages, *text_pages; /* owned, or NULL */
-    bool used;             /* since the last sweep */
+    bool used;                                       /* since the last sweep */
     uint32_t compilations; /* what refers to the program is invalid once this has changed */
 };
 
@@ -97,18 +97,25 @@ enum deploy_end {
     DEPLOY_USES = 4,    /* 1.4 a `uses` table does not fit the contract it belongs to */
     DEPLOY_TEST = 5,    /* 1.5 an example in the text fails */
     DEPLOY_LIMIT = 6,   /* 1.6 no room for more contracts */
+    DEPLOY_POLICY = 7,  /* the caller's check of its read policy, which has clauses of its own */
+};
+
+/* The caller's last check of a text that has passed all others. */
+struct deploy_check {
+    bool (*passes)(void *ctx, const struct rules_program *program);
+    void *ctx;
 };
 
 /* Checks a text as rules 8.2 demands; accepted, it is kept with that height and added to the batch.
  * Without a batch it is only checked. Otherwise reterr says why and nothing changes.
- * *ret has no program. */
+ * *ret has no program. `last` may be NULL. */
 enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_t height,
-                                 struct kv_batch *batch, const struct ledger_contract **ret,
-                                 struct errtext *reterr);
+                                 const struct deploy_check *last, struct kv_batch *batch,
+                                 const struct ledger_contract **ret, struct errtext *reterr);
 
 /* Makes only those checks whose failure no other deployment can cure: all but the fit with the
  * replaced version and `uses`. */
 enum deploy_end contracts_check_early(struct contracts *c, struct bytes text, uint64_t height,
-                                      struct errtext *reterr);
+                                      const struct deploy_check *last, struct errtext *reterr);
 
 #endif

@@ -120,8 +120,8 @@ err ledger_query_erasure(const struct ledger *l, uint64_t position, struct ledge
     buf_done(&value);
     return err_is(e, ERR_NOT_FOUND)
                ? err_fail(reterr, e.code,
-                          "no erasure of record %llu is decided; `concordat proposals` shows "
-                          "whether one waits for votes",
+                          "no erasure of record %llu is decided; `concordat proposal list` "
+                          "shows whether one waits for votes",
                           (unsigned long long)position)
                : e;
 }

@@ -104,6 +104,15 @@ uint64_t read_policy_put(struct ledger *l, const struct ledger_contract *contrac
     return r->latest;
 }
 
+bool read_policy_is_unfinished(const struct ledger *l, const struct ledger_contract *contract)
+{
+    struct buf key;
+    key_init(&key, contract);
+    const struct revision *r = map_get(&l->read_policies.revisions, buf_bytes(&key));
+    buf_done(&key);
+    return r != NULL && r->height > l->head.height;
+}
+
 uint64_t ledger_read_policy_revision(const struct ledger *l, struct bytes contract,
                                      uint64_t version)
 {

@@ -1,6 +1,6 @@
-/* Read policies (level 3): one text per contract version, stored as voted. Apply never compiles a
- * policy, so the policy language can change without a feature level. It only looks for the names of
- * secret tables (names.h).
+/* Read policies (level 3): one text per contract version, stored as voted. Apply looks for the
+ * names of secret tables (names.h). From level 6 it also compiles a policy, to refuse one that
+ * leaks, or that a new version cannot keep (ledger/governance/govern_contracts.c).
  *
  * Stored in FAMILY_META under "policy/", contract, 00, u64 contract version: u8 version, u64
  * revision, u64 height, sized text. Only revisions are kept in memory. Use this module only on the
@@ -11,7 +11,7 @@
 #include "base/map.h"
 #include "ledger/ledger.h"
 
-/* A quarter of an event's arguments, which a policy shares with its contract. */
+/* A policy shares an event's arguments with its contract. */
 enum { READ_POLICY_BYTES_MAX = 64 << 10 };
 
 struct ledger_read_policy {
@@ -41,6 +41,9 @@ void read_policies_done(struct read_policies *p);
 
 /* Loads the revisions of the stored policies. Fails with CORRUPT or IO. */
 err read_policies_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
+
+/* Whether the block being applied has set the version's policy, which cannot be read yet. */
+bool read_policy_is_unfinished(const struct ledger *l, const struct ledger_contract *contract);
 
 /* Adds the policy to the batch of the block being applied, and returns its revision. */
 uint64_t read_policy_put(struct ledger *l, const struct ledger_contract *contract,

@@ -6,6 +6,7 @@ rules_sources += files(
   'policy_compile.c',
   'policy_eval.c',
   'policy_language.c',
+  'policy_leaks.c',
   'rights.c',
   'subjects.c',
   'trace_filter.c',

@@ -1,7 +1,8 @@
 /* Read policies (docs/reference/read-policies.md): readers that NAME.access adds to those inferred
  * from NAME.rules (rights.h), and inferred ones that it removes. A policy is evaluated on reads
- * only, never by apply. A rule that cannot be evaluated, such as a lookup of a missing row, adds no
- * reader.
+ * only, never by apply. From level 6 a deployment compiles it, so whether a source of language 1
+ * to 3 compiles must not change. A rule that cannot be evaluated, such as a lookup of a missing
+ * row, adds no reader.
  *
  *     access 1 for version 3
  *     representatives "A mandate is in force" from latest: agent for holder if runs(this.id)

@@ -74,7 +74,7 @@ static struct type *record_of(struct checker *k, struct bytes name, const struct
 
 static const struct type *emitted_type(struct checker *k, struct bytes name)
 {
-    struct emitted *e = compile_new(k->c, 1, sizeof *e);
+    struct emitted *e = compile_new(k->c, 1, ITEM_SIZE(*e));
     e->name = name;
     for (size_t i = 0; i < k->p->event_count; i++) {
         find_emits(k, k->p->events[i]->body, e);
@@ -127,11 +127,11 @@ struct policy_target *policy_check_subject(struct policy_checker *pc,
     struct compile *c = pc->k.c;
     struct policy_target *t = policy_find_target(pc->policy, subject);
     if (t == NULL) {
-        t = compile_new(c, 1, sizeof *t);
+        t = compile_new(c, 1, ITEM_SIZE(*t));
         t->kind = subject->kind;
         t->name = subject->name;
         resolve_target(&pc->k, t, token);
-        t->used = compile_new(c, (size_t)t->type->field_count + 1, sizeof *t->used);
+        t->used = compile_new(c, (size_t)t->type->field_count + 1, ITEM_SIZE(*t->used));
         compile_push(c, &pc->targets, t);
         pc->policy->targets = (struct policy_target **)pc->targets.at;
         pc->policy->target_count = pc->targets.count;
@@ -323,8 +323,8 @@ static enum rules_route_kind plan_route(struct policy_checker *pc, struct policy
         r->route.party = party->constant.as.text;
         return RULES_ROUTE_HEADER;
     }
-    struct path *path = compile_new(pc->k.c, 1, sizeof *path);
-    const struct node **bound = compile_new(pc->k.c, pc->k.slot_count, sizeof(struct node *));
+    struct path *path = compile_new(pc->k.c, 1, ITEM_SIZE(*path));
+    const struct node **bound = compile_new(pc->k.c, pc->k.slot_count, ITEM_SIZE(struct node *));
     if (!find_path(party, bound, 0, path)) {
         return RULES_ROUTE_SCAN;
     }
@@ -376,7 +376,7 @@ void policy_check_rule(struct policy_checker *pc, const struct rules_subject *su
                      RULES_POLICY_RULES_MAX);
     }
     struct policy_target *target = policy_check_subject(pc, subject, reader->token);
-    struct policy_rule *r = compile_new(k->c, 1, sizeof *r);
+    struct policy_rule *r = compile_new(k->c, 1, ITEM_SIZE(*r));
     r->route.subject = *subject;
     r->route.representatives = reader->representatives;
     r->target = target;

@@ -22,7 +22,8 @@ struct policy_parser {
 static struct bytes source_since(const struct parser *x, uint32_t first)
 {
     const struct token *tokens = x->c->tokens;
-    uint8_t *text = compile_new(x->c, (size_t)tokens[x->at].offset - tokens[first].offset + 1, 1);
+    uint8_t *text =
+        compile_new(x->c, (size_t)tokens[x->at].offset - tokens[first].offset + 1, ITEM_SIZE(char));
     size_t size = 0;
     for (uint32_t i = first; i < x->at; i++) {
         if (i > first && tokens[i - 1].offset + tokens[i - 1].size < tokens[i].offset) {
@@ -70,7 +71,7 @@ static void parse_subjects(struct policy_parser *p)
             compile_fail(x->c, x->at, "'table', 'account', 'emit' or 'argument' is expected here");
         }
         const uint32_t token = x->at;
-        struct rules_subject *s = compile_new(x->c, 1, sizeof *s);
+        struct rules_subject *s = compile_new(x->c, 1, ITEM_SIZE(*s));
         *s = parse_subject(x, kind);
         (void)policy_check_subject(&p->pc, s, token);
         compile_push(x->c, &subjects, s);
@@ -84,10 +85,10 @@ static void parse_subjects(struct policy_parser *p)
 static void add_statement(struct policy_parser *p, enum policy_statement_kind kind,
                           struct bytes title)
 {
-    struct policy_statement *s = compile_new(p->x.c, 1, sizeof *s);
+    struct policy_statement *s = compile_new(p->x.c, 1, ITEM_SIZE(*s));
     s->kind = kind;
     s->title = title;
-    s->lookups = compile_new(p->x.c, p->x.p->table_count + 1, sizeof *s->lookups);
+    s->lookups = compile_new(p->x.c, p->x.p->table_count + 1, ITEM_SIZE(*s->lookups));
     compile_push(p->x.c, &p->statements, s);
     p->pc.statement = s;
 }
@@ -118,7 +119,7 @@ static void record_definitions(struct policy_parser *p, size_t first)
 
 static void record_reader(struct policy_parser *p, struct pointers *readers, uint32_t first)
 {
-    struct bytes *source = compile_new(p->x.c, 1, sizeof *source);
+    struct bytes *source = compile_new(p->x.c, 1, ITEM_SIZE(*source));
     *source = source_since(&p->x, first);
     compile_push(p->x.c, readers, source);
     p->pc.statement->readers = (struct bytes **)readers->at;
@@ -308,7 +309,7 @@ static void parse_event_item(struct policy_parser *p, struct policy_assertion *a
     parse_arguments(x, &s->args, &s->arg_names, &s->arg_count);
     parse_expect(x, ")", "after the values");
     const struct type *type = a->target->type;
-    s->arg_order = compile_new(x->c, (size_t)s->arg_count + 1, sizeof *s->arg_order);
+    s->arg_order = compile_new(x->c, (size_t)s->arg_count + 1, ITEM_SIZE(*s->arg_order));
     for (uint32_t i = 0; i < s->arg_count; i++) {
         s->arg_order[i] = policy_field(type, s->arg_names[i]);
         if (s->arg_order[i] == type->field_count) {
@@ -333,7 +334,7 @@ static void parse_assertions(struct policy_parser *p, struct pointers *steps)
         compile_fail(x->c, x->at, "'reads' or 'does not read' is expected here");
     }
     do {
-        struct policy_assertion *a = compile_new(x->c, 1, sizeof *a);
+        struct policy_assertion *a = compile_new(x->c, 1, ITEM_SIZE(*a));
         enum rules_subject_kind kind = RULES_SUBJECT_TABLE;
         a->step = (struct step){.kind = STEP_THEN, .token = x->at, .line = parse_peek(x)->line};
         a->reader = reader->constant.as.text;
@@ -353,7 +354,7 @@ static void parse_policy_test(struct policy_parser *p)
 {
     struct parser *x = &p->x;
     struct checker *k = &p->pc.k;
-    struct test *t = compile_new(x->c, 1, sizeof *t);
+    struct test *t = compile_new(x->c, 1, ITEM_SIZE(*t));
     struct pointers steps = {0};
     t->name = parse_string(x, "the title of the test");
     t->first = parse_take(x, "from") ? parse_date(x) : x->p->facts.effective;
@@ -435,7 +436,7 @@ static void parse_policy_statement(struct policy_parser *p)
 static void list_imports(struct compile *c, struct rules_policy *policy)
 {
     const struct rules_program *p = policy->program;
-    struct bytes *names = compile_new(c, p->table_count + 1, sizeof *names);
+    struct bytes *names = compile_new(c, p->table_count + 1, ITEM_SIZE(*names));
     size_t count = 0;
     for (size_t i = policy->first_import; i < p->table_count; i++) {
         size_t at = 0;
@@ -481,7 +482,7 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
     program->env.level = 3;
     c->bars_first = contract->env.level >= 5;
 
-    struct rules_policy *policy = compile_new(c, 1, sizeof *policy);
+    struct rules_policy *policy = compile_new(c, 1, ITEM_SIZE(*policy));
     policy->program = program;
     policy->first_import = program->table_count;
     policy->slot_count = POLICY_SLOT_READER + 1;
@@ -518,12 +519,11 @@ static err compile(const struct rules_program *program, struct bytes text, bool 
     if (compact) {
         arena_reserve_pages(&copy->arena, COMPACT_PAGES_BYTES);
     }
-    struct arena *scratch = arena_new(&copy->arena, 1, sizeof *scratch);
+    struct arena *scratch = compile_uncharged(&copy->arena, 1, sizeof *scratch);
     arena_init(scratch, (size_t)3 * RULES_COMPILE_ARENA_MAX); /* the tokens of both, and slots */
     memset(reterr, 0, sizeof *reterr);
-    struct compile *c = arena_new(&copy->arena, 1, sizeof *c); /* it changes after setjmp */
+    struct compile *c = compile_begin(&copy->arena);
     c->env = &copy->env;
-    c->arena = &copy->arena;
     c->program = copy;
     c->diag = reterr;
     if (setjmp(c->fail) == 0) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "rules/access/policy.h"
+#include "rules/access/policy_renumber.h"
 
 enum { LANGUAGE_MAX = 1000000 }; /* larger numbers are read as this one */
 
@@ -129,4 +130,21 @@ bool rules_policy_source_hides(struct bytes text, struct bytes table)
         }
     }
     return false;
+}
+
+/* ---- the contract's version ---- */
+
+void rules_policy_renumber(struct bytes text, int64_t version, struct buf *out)
+{
+    struct words w = {.rest = text};
+    next_word(&w);
+    const bool begins = take_word(&w, bytes_text("access"));
+    next_word(&w);
+    if (!begins || !take_word(&w, bytes_text("for")) || !take_word(&w, bytes_text("version"))) {
+        buf_put_bytes(out, text);
+        return;
+    }
+    buf_put(out, text.data, (size_t)(w.word.data - text.data));
+    buf_printf(out, "%lld", (long long)version);
+    buf_put_bytes(out, w.rest);
 }

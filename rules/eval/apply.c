@@ -149,7 +149,7 @@ static void check_legal(struct machine *m, const struct rules_event *ev)
 
 /* ---- limits: clause 0.4 ---- */
 
-static struct bytes limit_text(struct machine *m, const struct account_entry *e)
+static struct bytes limit_text(struct machine *m, const struct account_entry *e, bool omits_balance)
 {
     struct buf out;
     buf_init_in(&out, m->arena, 64 << 10);
@@ -163,12 +163,16 @@ static struct bytes limit_text(struct machine *m, const struct account_entry *e)
         buf_put(&out, key.data + quoted, key.size - 2 * (size_t)quoted);
     }
     buf_put_text(&out, e->family->key_count > 0 ? "]" : "");
+    if (omits_balance) {
+        buf_put_text(&out, " would fall below its limit");
+        return buf_bytes(&out);
+    }
     buf_put_text(&out, " would stand at ");
     measure_print(e->family->type->measure, e->now, &out);
     return buf_bytes(&out);
 }
 
-static void check_limits(struct machine *m, const struct tree *accounts)
+static void check_limits(struct machine *m, const struct tree *accounts, bool omits_balance)
 {
     for (const struct tree_node *n = tree_first(accounts); n != NULL; n = n->next) {
         const struct account_entry *e = n->value;
@@ -179,7 +183,7 @@ static void check_limits(struct machine *m, const struct tree *accounts)
         int128 overdraft =
             f->limit != NULL ? eval_term_on(m, f->limit, m->legal).as.number : f->overdraft;
         if (e->now < -overdraft) {
-            machine_reject(m, "0.4", 0, limit_text(m, e));
+            machine_reject(m, "0.4", 0, limit_text(m, e, omits_balance));
         }
     }
 }
@@ -434,7 +438,7 @@ static void run(struct machine *m, const struct rules_event *ev)
     check_legal(m, ev);
     exec_block(m, m->event->body);
     for (size_t i = 0; i < m->p->family_count; i++) {
-        check_limits(m, &m->families[i].accounts);
+        check_limits(m, &m->families[i].accounts, ev->omits_balance);
     }
 }
 

@@ -6,10 +6,6 @@
 #include "base/require.h"
 #include "rules/model/builtin.h"
 
-/* Which texts are too large to be compiled depends on these, and is recorded. */
-static_assert(sizeof(struct node) == 256, "a node takes as much of the arena in every release");
-static_assert((sizeof(struct stmt) + 15) / 16 == 28, "and so does a statement");
-
 static_assert((int)WALK_UNMARKED == (int)NODE_NAME, "no checked node is of this kind");
 static_assert(WALK_GE - WALK_EQ == NODE_GE - NODE_EQ, "comparisons stand in one order");
 

@@ -1,6 +1,7 @@
 rules_sources += files(
   'compiler.c',
   'event_shape.c',
+  'exempt.c',
   'lookup.c',
   'named_effects.c',
   'query.c',

@@ -12,11 +12,10 @@
 
 #include "base/arena.h"
 #include "base/limits.h"
+#include "rules/model/charges.h"
 #include "rules/model/lex.h"
 #include "rules/rules.h"
 
-/* Its size must not change. It counts towards the memory limit of a compilation, and ledgers record
- * which texts exceed that limit. */
 struct compile {
     const struct rules_env *env;
     struct arena *arena; /* the program's */
@@ -36,9 +35,14 @@ struct compile {
 /* A change such as `<` to `<=` lengthens a contract, which may already have the greatest size. */
 enum { MUTANT_BYTES_MAX = 2 * CONTRACT_BYTES_MAX };
 
+static inline int contract_bytes_max(uint32_t level)
+{
+    return level >= 6 ? CONTRACT_BYTES_MAX : LEVEL_5_CONTRACT_BYTES_MAX;
+}
+
 static inline size_t compile_bytes_max(const struct compile *c)
 {
-    return c->is_mutant ? MUTANT_BYTES_MAX : CONTRACT_BYTES_MAX;
+    return c->is_mutant ? MUTANT_BYTES_MAX : (size_t)contract_bytes_max(c->env->level);
 }
 
 /* Whether the text may say what came with that level. */
@@ -61,8 +65,22 @@ _Noreturn void compile_fail(struct compile *c, uint32_t token, const char *fmt, 
 _Noreturn void compile_fail_at(struct compile *c, size_t offset, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Sets the line around an octet of the text, and its number and column. */
+void compile_locate(struct bytes text, size_t offset, struct rules_diag *d);
+
 /* Zeroed memory of the program; a contract that needs too much ends the compilation. */
-void *compile_new(struct compile *c, size_t count, size_t size);
+void *compile_new(struct compile *c, size_t count, struct item_size item);
+
+/* Counts so many items towards the memory limit without allocating them, and may end the
+ * compilation too. */
+void compile_charge(struct compile *c, size_t count, struct item_size item);
+
+/* Zeroed memory that does not count towards the arena's limit. */
+void *compile_uncharged(struct arena *a, size_t count, size_t size);
+
+/* A zeroed compilation in an arena that has room for it. It is not on the stack, where the jump
+ * would leave its members undefined. */
+struct compile *compile_begin(struct arena *a);
 
 /* printf into the program's memory. */
 struct bytes compile_printf(struct compile *c, const char *fmt, ...)

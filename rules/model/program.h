@@ -190,7 +190,7 @@ struct stmt {
     struct bytes clause; /* under which it stands; "0" before the first */
     struct node *value;
     struct block *body, *other;
-    struct bytes name; /* let, for, tally, emit, schedule, apportion: variable */
+    struct bytes name;       /* let, for, tally, emit, schedule, apportion: variable */
     struct stmt_label label; /* checked */
     uint32_t slot, share_slot, price_slot;
     uint32_t token, name_token;
@@ -217,7 +217,7 @@ struct term {
         struct node *expr;
         struct value value; /* checked: evaluated */
         int32_t from;       /* CIVIL_DAY_MIN if without date */
-    } * values;
+    } *values;
     size_t count;
     const struct table *changes; /* of a parameter: [since: date] { value }; NULL for a term */
 };
@@ -258,8 +258,8 @@ struct family {
     bool unlimited;
     int64_t overdraft;
     const struct term *limit; /* says the overdraft instead, or NULL */
-    struct bytes prefix;   /* contract 00 name 00 */
-    struct bytes issuance; /* contract 01 name 00 */
+    struct bytes prefix;      /* contract 00 name 00 */
+    struct bytes issuance;    /* contract 01 name 00 */
     struct rules_family_facts facts;
 };
 
@@ -318,6 +318,7 @@ struct test {
     struct step **steps;
     size_t count;
     uint32_t slot_count; /* checked: macro variables */
+    bool sets_clock; /* in a contract below level 6: `at` fires no timer, and time can go back */
 };
 
 struct party {

@@ -11,35 +11,34 @@
 #include "rules/syntax/diagnostics.h"
 #include "rules/syntax/remedies.h"
 
-/* The line around an octet, and its number and column. */
-static void locate(struct compile *c, size_t offset, struct rules_diag *d)
+void compile_locate(struct bytes text, size_t offset, struct rules_diag *d)
 {
-    require(offset <= c->text.size);
+    require(offset <= text.size);
     size_t begin = 0;
     d->line = 1;
     for (size_t i = 0; i < offset; i++) {
-        if (c->text.data[i] == '\n') {
+        if (text.data[i] == '\n') {
             begin = i + 1;
             d->line++;
         }
     }
     size_t end = offset;
-    while (end < c->text.size && c->text.data[end] != '\n') {
+    while (end < text.size && text.data[end] != '\n') {
         end++;
     }
     d->column = 1;
     for (size_t i = begin; i < offset; i++) {
-        d->column += (c->text.data[i] & 0xC0) != 0x80; /* continuation octets of UTF-8 */
+        d->column += (text.data[i] & 0xC0) != 0x80; /* continuation octets of UTF-8 */
     }
     size_t size = end - begin;
     size_t room = sizeof d->source - 1;
     if (size > room) {
         size = room;
-        while (size > 0 && (c->text.data[begin + size] & 0xC0) == 0x80) {
+        while (size > 0 && (text.data[begin + size] & 0xC0) == 0x80) {
             size--;
         }
     }
-    memcpy(d->source, c->text.data + begin, size);
+    memcpy(d->source, text.data + begin, size);
     d->source[size] = '\0';
 }
 
@@ -48,7 +47,7 @@ static _Noreturn void stop(struct compile *c, size_t offset, enum err_code code)
     if (compile_knows(c, 4)) {
         remedy_update_fmt_hint(c);
     }
-    locate(c, offset, c->diag);
+    compile_locate(c->text, offset, c->diag);
     c->code = code;
     longjmp(c->fail, 1);
 }
@@ -79,15 +78,44 @@ void compile_fail_at(struct compile *c, size_t offset, const char *fmt, ...)
     stop(c, offset, ERR_INVALID);
 }
 
-void *compile_new(struct compile *c, size_t count, size_t size)
+enum { CHARGE_STEP = 16 }; /* each allocation is rounded up to a multiple of it */
+
+void compile_charge(struct compile *c, size_t count, struct item_size item)
 {
-    void *memory = arena_try(c->arena, count, size);
-    if (memory == NULL) {
+    const size_t left = c->arena->size_max - c->arena->used;
+    size_t size = 0;
+    if (__builtin_mul_overflow(count, item.charged, &size) || size > left) {
         (void)snprintf(c->diag->message, sizeof c->diag->message,
                        "the contract is too large to be compiled");
         stop(c, 0, ERR_LIMIT);
     }
+    size = (size + CHARGE_STEP - 1) / CHARGE_STEP * CHARGE_STEP;
+    c->arena->used += size < left ? size : left;
+}
+
+void *compile_uncharged(struct arena *a, size_t count, size_t size)
+{
+    const struct arena before = *a;
+    a->size_max = SIZE_MAX;
+    void *memory = arena_new(a, count, size);
+    a->size_max = before.size_max;
+    a->used = before.used;
     return memory;
+}
+
+void *compile_new(struct compile *c, size_t count, struct item_size item)
+{
+    compile_charge(c, count, item);
+    return compile_uncharged(c->arena, count, item.allocated);
+}
+
+struct compile *compile_begin(struct arena *a)
+{
+    struct compile *c = compile_uncharged(a, 1, sizeof *c);
+    require(a->size_max - a->used >= CHARGE_OF(*c));
+    c->arena = a;
+    compile_charge(c, 1, ITEM_SIZE(*c));
+    return c;
 }
 
 struct bytes compile_printf(struct compile *c, const char *fmt, ...)
@@ -100,7 +128,7 @@ struct bytes compile_printf(struct compile *c, const char *fmt, ...)
     int size = vsnprintf(NULL, 0, fmt, args);
     va_end(args);
     require(size >= 0);
-    char *text = compile_new(c, (size_t)size + 1, 1);
+    char *text = compile_new(c, (size_t)size + 1, ITEM_SIZE(char));
     (void)vsnprintf(text, (size_t)size + 1, fmt, again);
     va_end(again);
     return bytes_of(text, (size_t)size);
@@ -111,7 +139,7 @@ void compile_push(struct compile *c, struct pointers *list, void *item)
     require(list->count <= list->capacity);
     if (list->count == list->capacity) {
         size_t capacity = list->capacity == 0 ? 4 : list->capacity * 2;
-        void **at = compile_new(c, capacity, sizeof *at);
+        void **at = compile_new(c, capacity, ITEM_SIZE(*at));
         if (list->count > 0) {
             memcpy(at, list->at, list->count * sizeof *at);
         }

@@ -101,7 +101,7 @@ static void grow_depth(struct parser *x, struct node *n, const struct node *chil
 
 static struct node *make(struct parser *x, enum node_kind kind, uint32_t token)
 {
-    struct node *n = compile_new(x->c, 1, sizeof *n);
+    struct node *n = compile_new(x->c, 1, ITEM_SIZE(*n));
     n->kind = kind;
     n->token = token;
     n->depth = 1;
@@ -130,7 +130,7 @@ static void set_items(struct parser *x, struct node *n, const struct pointers *i
 
 static const struct type *new_type(struct parser *x, enum type_kind kind)
 {
-    struct type *t = compile_new(x->c, 1, sizeof *t);
+    struct type *t = compile_new(x->c, 1, ITEM_SIZE(*t));
     t->kind = kind;
     t->by = -1;
     return t;
@@ -148,12 +148,12 @@ static struct node *literal_text(struct parser *x)
 {
     struct token *t = parse_peek(x);
     struct node *n = make(x, NODE_LITERAL, x->at);
-    struct type *type = compile_new(x->c, 1, sizeof *type);
+    struct type *type = compile_new(x->c, 1, ITEM_SIZE(*type));
     type->kind = t->kind == TOKEN_STRING ? TYPE_STRING : TYPE_BYTES;
     type->by = -1;
     type->size_max = (uint32_t)t->text.size;
     if (type->kind == TYPE_STRING) {
-        struct bytes *word = compile_new(x->c, 1, sizeof *word);
+        struct bytes *word = compile_new(x->c, 1, ITEM_SIZE(*word));
         *word = t->text;
         type->words = word;
         type->word_count = 1;
@@ -176,7 +176,7 @@ static struct node *literal_amount(struct parser *x)
                      NUM_DECIMALS_MAX);
     }
     x->at++;
-    struct type *type = compile_new(x->c, 1, sizeof *type);
+    struct type *type = compile_new(x->c, 1, ITEM_SIZE(*type));
     struct bytes name;
     type->kind = TYPE_AMOUNT;
     type->by = -1;
@@ -239,7 +239,7 @@ void parse_arguments(struct parser *x, struct node ***args, struct bytes **names
     struct pointers values = {0};
     struct pointers labels = {0};
     while (!token_is(parse_peek(x), ")") && !token_is(parse_peek(x), "}")) {
-        struct bytes *name = compile_new(x->c, 1, sizeof *name);
+        struct bytes *name = compile_new(x->c, 1, ITEM_SIZE(*name));
         *name = parse_any_name(x, "the name of a field");
         for (size_t i = 0; i < labels.count; i++) {
             if (bytes_equal(*(struct bytes *)labels.at[i], *name)) {
@@ -261,7 +261,7 @@ void parse_arguments(struct parser *x, struct node ***args, struct bytes **names
     }
     *args = (struct node **)values.at;
     *count = (uint32_t)values.count;
-    *names = compile_new(x->c, values.count + 1, sizeof **names);
+    *names = compile_new(x->c, values.count + 1, ITEM_SIZE(**names));
     for (size_t i = 0; i < labels.count; i++) {
         (*names)[i] = *(struct bytes *)labels.at[i];
     }
@@ -497,7 +497,10 @@ static bool take_operator(struct parser *x, const struct operator* ops, size_t c
 static struct node *parse_product(struct parser *x)
 {
     static const struct operator ops[] = {
-        {"*", NODE_MULTIPLY}, {"/", NODE_DIVIDE}, {"%", NODE_MODULO}};
+        {"*", NODE_MULTIPLY},
+        {"/", NODE_DIVIDE},
+        {"%", NODE_MODULO}
+    };
     struct node *n = parse_unary(x);
     enum node_kind kind;
     while (take_operator(x, ops, sizeof ops / sizeof ops[0], &kind)) {
@@ -509,7 +512,7 @@ static struct node *parse_product(struct parser *x)
 
 static struct node *parse_sum(struct parser *x)
 {
-    static const struct operator ops[] = {{"+", NODE_ADD}, {"-", NODE_SUBTRACT}};
+    static const struct operator ops[] = { {"+", NODE_ADD}, {"-", NODE_SUBTRACT} };
     struct node *n = parse_product(x);
     enum node_kind kind;
     while (take_operator(x, ops, sizeof ops / sizeof ops[0], &kind)) {
@@ -521,9 +524,15 @@ static struct node *parse_sum(struct parser *x)
 
 static struct node *parse_relation(struct parser *x)
 {
-    static const struct operator ops[] = {{"==", NODE_EQ}, {"!=", NODE_NE}, {"<", NODE_LT},
-                                          {"<=", NODE_LE}, {">", NODE_GT},  {">=", NODE_GE},
-                                          {"in", NODE_IN}};
+    static const struct operator ops[] = {
+        {"==", NODE_EQ},
+        {"!=", NODE_NE},
+        {"<", NODE_LT},
+        {"<=", NODE_LE},
+        {">", NODE_GT},
+        {">=", NODE_GE},
+        {"in", NODE_IN}
+    };
     struct node *n = parse_sum(x);
     enum node_kind kind;
     while (take_operator(x, ops, sizeof ops / sizeof ops[0], &kind)) {

@@ -68,7 +68,7 @@ static void parse_clause(struct parser *x, struct stmt *s)
             compile_fail(x->c, token, "clause %.*s is there already", BYTES_ARG(number));
         }
     }
-    struct bytes *kept = compile_new(x->c, 1, sizeof *kept);
+    struct bytes *kept = compile_new(x->c, 1, ITEM_SIZE(*kept));
     *kept = number;
     compile_push(x->c, &x->clauses, kept);
     parse_peek(x)->silent = true; /* the title is for readers: not part of the code */
@@ -89,7 +89,7 @@ struct block *parse_block(struct parser *x)
     while (!parse_take(x, "}")) {
         compile_push(x->c, &list, parse_statement(x));
     }
-    struct block *b = compile_new(x->c, 1, sizeof *b);
+    struct block *b = compile_new(x->c, 1, ITEM_SIZE(*b));
     b->at = (struct stmt **)list.at;
     b->count = list.count;
     x->clause = clause;
@@ -116,12 +116,12 @@ static void parse_if(struct parser *x, struct stmt *s)
             compile_fail(x->c, x->at, "at most %d times 'else if' in one chain",
                          RULES_ELSE_IFS_MAX);
         }
-        struct stmt *next = compile_new(x->c, 1, sizeof *next);
+        struct stmt *next = compile_new(x->c, 1, ITEM_SIZE(*next));
         next->token = x->at;
         next->line = parse_peek(x)->line;
         next->clause = x->clause;
-        s->other = compile_new(x->c, 1, sizeof *s->other);
-        s->other->at = compile_new(x->c, 1, sizeof(struct stmt *));
+        s->other = compile_new(x->c, 1, ITEM_SIZE(*s->other));
+        s->other->at = compile_new(x->c, 1, ITEM_SIZE(struct stmt *));
         s->other->at[0] = next;
         s->other->count = 1;
         x->at++;
@@ -144,7 +144,7 @@ static void parse_tally(struct parser *x, struct stmt *s)
     s->kind = STMT_TALLY;
     s->name_token = x->at;
     s->name = parse_small_name(x, "a tally");
-    s->tally = compile_new(x->c, 1, sizeof *s->tally);
+    s->tally = compile_new(x->c, 1, ITEM_SIZE(*s->tally));
     s->tally->name = s->name;
     s->tally->keys = parse_fields(x, "[", "]", &s->tally->key_count);
     parse_expect(x, ":", "then the measure of the tally");
@@ -293,7 +293,7 @@ static bool parse_plain(struct parser *x, struct stmt *s)
 
 static struct stmt *parse_statement(struct parser *x)
 {
-    struct stmt *s = compile_new(x->c, 1, sizeof *s);
+    struct stmt *s = compile_new(x->c, 1, ITEM_SIZE(*s));
     s->token = x->at;
     s->line = parse_peek(x)->line;
     s->clause = x->clause;
@@ -343,7 +343,7 @@ static void parse_when(struct parser *x, struct step *s)
     parse_arguments(x, &s->args, &s->arg_names, &s->arg_count);
     parse_expect(x, ")", "after the arguments");
     parse_expect(x, "by", "then who signed");
-    s->by = compile_new(x->c, RULES_SIGNERS_MAX, sizeof *s->by);
+    s->by = compile_new(x->c, RULES_SIGNERS_MAX, ITEM_SIZE(*s->by));
     do {
         if (s->by_count == RULES_SIGNERS_MAX) {
             compile_fail(x->c, x->at, "at most %d signers", RULES_SIGNERS_MAX);
@@ -366,7 +366,7 @@ static void parse_when(struct parser *x, struct step *s)
 
 struct step *parse_step(struct parser *x)
 {
-    struct step *s = compile_new(x->c, 1, sizeof *s);
+    struct step *s = compile_new(x->c, 1, ITEM_SIZE(*s));
     s->token = x->at;
     s->line = parse_peek(x)->line;
     if (parse_take(x, "given")) {
@@ -401,7 +401,7 @@ static struct step *parse_emitted(struct parser *x)
         token_is(word + 1, "in")) {
         return NULL;
     }
-    struct step *s = compile_new(x->c, 1, sizeof *s);
+    struct step *s = compile_new(x->c, 1, ITEM_SIZE(*s));
     *s = (struct step){.kind = STEP_THEN, .token = x->at, .line = t->line};
     x->at += (uint32_t)(word + 1 - t);
     s->name_token = x->at;
@@ -413,7 +413,7 @@ static struct step *parse_emitted(struct parser *x)
 /* Behind 'test'. */
 struct test *parse_test(struct parser *x)
 {
-    struct test *t = compile_new(x->c, 1, sizeof *t);
+    struct test *t = compile_new(x->c, 1, ITEM_SIZE(*t));
     uint32_t first = x->at - 1;
     struct pointers steps = {0};
     t->name = parse_string(x, "the title of the test");

@@ -8,7 +8,7 @@
 
 struct type *parse_new_type(struct parser *x, enum type_kind kind, uint32_t size_max)
 {
-    struct type *t = compile_new(x->c, 1, sizeof *t);
+    struct type *t = compile_new(x->c, 1, ITEM_SIZE(*t));
     t->kind = kind;
     t->size_max = size_max;
     t->by = -1;
@@ -20,7 +20,7 @@ static const struct type *parse_words(struct parser *x)
     struct pointers words = {0};
     struct type *t = parse_new_type(x, TYPE_STRING, 0);
     do {
-        struct bytes *word = compile_new(x->c, 1, sizeof *word);
+        struct bytes *word = compile_new(x->c, 1, ITEM_SIZE(*word));
         *word = parse_string(x, "a word");
         for (size_t i = 0; i < words.count; i++) {
             if (bytes_equal(*(struct bytes *)words.at[i], *word)) {
@@ -34,7 +34,7 @@ static const struct type *parse_words(struct parser *x)
         compile_push(x->c, &words, word);
         t->size_max = word->size > t->size_max ? (uint32_t)word->size : t->size_max;
     } while (parse_take(x, "|"));
-    struct bytes *list = compile_new(x->c, words.count, sizeof *list);
+    struct bytes *list = compile_new(x->c, words.count, ITEM_SIZE(*list));
     for (size_t i = 0; i < words.count; i++) {
         list[i] = *(struct bytes *)words.at[i];
     }
@@ -165,7 +165,7 @@ struct field *parse_fields(struct parser *x, const char *open, const char *close
     bool keys = open[0] == '[';
     parse_expect(x, open, keys ? "before the keys" : "before the fields");
     while (!parse_take(x, close)) {
-        struct field *f = compile_new(x->c, 1, sizeof *f);
+        struct field *f = compile_new(x->c, 1, ITEM_SIZE(*f));
         f->token = x->at;
         f->name = parse_any_name(x, keys ? "the name of a key" : "the name of a field");
         if (f->name.data[0] < 'a' || f->name.data[0] > 'z') {
@@ -211,7 +211,7 @@ struct field *parse_fields(struct parser *x, const char *open, const char *close
     if (keys && list.count == 0) {
         compile_fail(x->c, x->at - 1, "a key is expected here");
     }
-    struct field *fields = compile_new(x->c, list.count + 1, sizeof *fields);
+    struct field *fields = compile_new(x->c, list.count + 1, ITEM_SIZE(*fields));
     for (size_t i = 0; i < list.count; i++) {
         fields[i] = *(struct field *)list.at[i];
     }

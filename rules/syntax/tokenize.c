@@ -5,10 +5,8 @@
 err tokenize(struct bytes text, struct arena *a, struct tokenized *ret, struct rules_diag *reterr)
 {
     static const struct rules_env ENV = {.level = RULES_LEVEL_LAST};
-    /* Not on the stack, where the jump would leave its members undefined. */
-    struct compile *c = arena_new(a, 1, sizeof *c);
+    struct compile *c = compile_begin(a);
     c->env = &ENV;
-    c->arena = a;
     c->text = text;
     c->diag = reterr;
     *reterr = (struct rules_diag){.line = 0};

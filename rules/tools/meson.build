@@ -19,4 +19,5 @@ rules_sources += files(
   'test_file.c',
   'test_run.c',
   'timer_chains.c',
+  'wrong_charges.c',
 )

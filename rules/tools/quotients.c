@@ -2,16 +2,17 @@
 #include "rules/tools/quotients.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "rules/model/builtin.h"
 #include "rules/model/program.h"
 
 struct search {
-    const struct rules_program *program;
     const struct node **quotients; /* by slot: the division that its value comes from, or NULL */
     void *to;
-    void (*on_quotient)(void *to, uint32_t line);
+    void (*on_quotient)(void *to, uint32_t token);
 };
 
 static bool is_arithmetic(enum node_kind kind)
@@ -27,14 +28,22 @@ static bool makes_amount(const struct node *n)
            (is_arithmetic(n->kind) && n->type->kind != TYPE_INT);
 }
 
+static bool picks_argument(const struct node *call)
+{
+    const char *name = builtin_name(call->ref.builtin);
+    return strcmp(name, "min") == 0 || strcmp(name, "max") == 0;
+}
+
 /* Reports what is below `n`. Returns the division that its own value comes from, or NULL. */
 static const struct node *visit(const struct search *s, const struct node *n)
 {
     if (n == NULL) {
         return NULL;
     }
+    const struct node *item = NULL;
     for (uint32_t i = 0; i < n->count; i++) {
         const struct node *quotient = visit(s, n->items[i]);
+        item = item != NULL ? item : quotient;
         if (n->kind == NODE_DEFINED) {
             s->quotients[n->order[i]] = quotient;
         }
@@ -45,7 +54,7 @@ static const struct node *visit(const struct search *s, const struct node *n)
     const struct node *operand = a != NULL ? a : b;
     if (makes_amount(n)) {
         if (operand != NULL) {
-            s->on_quotient(s->to, s->program->tokens[operand->token].line);
+            s->on_quotient(s->to, operand->token);
         }
         return NULL;
     }
@@ -56,6 +65,10 @@ static const struct node *visit(const struct search *s, const struct node *n)
         return s->quotients[n->slot];
     case NODE_DEFINED:
         return b;
+    case NODE_CALL:
+        return picks_argument(n) ? item : NULL;
+    case NODE_MACRO:
+        return n->ref.macro == MACRO_SUM ? c : NULL;
     case NODE_COND:
         return b != NULL ? b : c;
     default:
@@ -82,11 +95,11 @@ static void visit_block(const struct search *s, const struct block *block)
 }
 
 void rules_truncated_quotients(const struct rules_program *program, size_t index, void *to,
-                               void (*on_quotient)(void *to, uint32_t line))
+                               void (*on_quotient)(void *to, uint32_t token))
 {
     require(index < program->event_count);
     const struct event *e = program->events[index];
-    const struct search s = {program, mem_new((size_t)e->slot_count + 1, sizeof(struct node *)), to,
+    const struct search s = {mem_new((size_t)e->slot_count + 1, sizeof(struct node *)), to,
                              on_quotient};
     visit_block(&s, e->body);
     free((void *)s.quotients);

@@ -23,9 +23,10 @@ struct testing {
     void *observer_ctx;
     struct memory state;
     struct rules_time now;
+    bool has_begun; /* an event has happened or time has passed, so time cannot go back */
     uint64_t results;
     struct buf emitted; /* by the last `when` or `wait`: a line "NAME RECORD" each */
-    int64_t *steps; /* left */
+    int64_t *steps;     /* left */
     struct rules_test_result *result;
 };
 
@@ -66,8 +67,8 @@ static bool with_machine(struct testing *t, const struct step *s, test_action *a
         *ok = action(t, m, s);
     } else {
         bool full = m->end == RULES_REJECTED && t->p->env.level >= 2; /* by `given`, and scanned */
-        *ok = fail(t, s, "cannot be computed: ",
-                   full ? m->why : bytes_text(rules_fault_name(m->fault)));
+        *ok = fail(t, s,
+                   "cannot be computed: ", full ? m->why : bytes_text(rules_fault_name(m->fault)));
         add_missing(t, m->missing);
     }
     bool passed = *ok;
@@ -172,6 +173,11 @@ static bool asserted(struct testing *t, struct machine *m, const struct step *s)
 static bool set_now(struct testing *t, struct machine *m, const struct step *s)
 {
     struct civil_time now = eval(m, s->value).as.time;
+    const bool goes_back =
+        now.seconds < t->now.seconds || (now.seconds == t->now.seconds && now.nanos < t->now.nanos);
+    if (goes_back && t->has_begun && !t->test->sets_clock) {
+        return fail(t, s, "time cannot go back: this is before an earlier step", bytes_text(""));
+    }
     t->now = (struct rules_time){now.seconds, now.nanos};
     return true;
 }
@@ -224,9 +230,10 @@ static bool happen(struct testing *t, struct machine *m, const struct step *s)
     for (uint32_t i = 0; i < s->arg_count; i++) {
         args[s->arg_order[i]] = eval(m, s->args[i]);
     }
-    if (s->value != NULL) {
+    if (s->value != NULL && t->test->sets_clock) {
         (void)set_now(t, m, s);
     }
+    t->has_begun = true;
     input_encode(&m->trace, e->args, args, e->arg_count);
     if (m->trace.overflow) {
         return fail(t, s, "the arguments are too large", bytes_text(""));
@@ -284,10 +291,34 @@ static bool may_go_on(struct testing *t, const struct step *s)
            fail(t, s, "the tests of a contract may spend 100 million steps in all", bytes_text(""));
 }
 
+/* Moves to the step's time, and fires the timers that are due by then. */
+static bool pass_time(struct testing *t, const struct step *s)
+{
+    if (!with_machine(t, s, set_now)) {
+        return false;
+    }
+    t->has_begun = true;
+    for (;;) {
+        const struct memory_timer *timer = memory_fire(&t->state, t->now);
+        if (timer == NULL) {
+            return true;
+        }
+        if (!fire(t, s, timer) || !may_go_on(t, s)) {
+            return false;
+        }
+    }
+}
+
+/* Whether a `when` waits for the time after its `at`. */
+static bool waits_first(const struct testing *t, const struct step *s)
+{
+    return s->kind == STEP_WHEN && s->value != NULL && !t->test->sets_clock;
+}
+
 static bool run_step(struct testing *t, const struct step *s)
 {
     *t->steps -= STEPS_OF_A_STEP;
-    if (!may_go_on(t, s)) {
+    if (!may_go_on(t, s) || (waits_first(t, s) && !pass_time(t, s))) {
         return false;
     }
     if (s->kind == STEP_WHEN || s->kind == STEP_WAIT) {
@@ -306,18 +337,7 @@ static bool run_step(struct testing *t, const struct step *s)
     case STEP_WAIT:
         break;
     }
-    if (!with_machine(t, s, set_now)) {
-        return false;
-    }
-    for (;;) {
-        const struct memory_timer *timer = memory_fire(&t->state, t->now);
-        if (timer == NULL) {
-            return true;
-        }
-        if (!fire(t, s, timer) || !may_go_on(t, s)) {
-            return false;
-        }
-    }
+    return pass_time(t, s);
 }
 
 void rules_test_run(const struct rules_program *program, size_t index, int64_t *steps,
@@ -365,7 +385,9 @@ void test_replay(const struct rules_program *program, size_t index, test_observe
     buf_init(&t.emitted, EMITTED_BYTES_MAX);
     for (size_t i = 0; i < t.test->count && result.passed; i++) {
         const struct step *s = t.test->steps[i];
-        if (s->rejected.size > 0) {
+        if (s->rejected.size > 0 && waits_first(&t, s)) {
+            result.passed = pass_time(&t, s);
+        } else if (s->rejected.size > 0) {
             result.passed = s->value == NULL || with_machine(&t, s, set_now);
         } else if (s->kind != STEP_THEN) {
             result.passed = run_step(&t, s);

@@ -80,28 +80,34 @@ static void mark_heirs(const struct block *block, bool *heirs)
     }
 }
 
-/* Whether `first` passes its legal date on to itself and to `heir`. */
-static bool recurs_with(const struct rules_program *p, const struct event *first,
-                        const struct event *heir)
+/* Marks the timers to which `first` passes its legal date, if it is among them itself. */
+static void mark_cycle(const struct rules_program *p, const struct event *first, bool *frozen)
 {
     bool *heirs = mem_new(p->event_count, sizeof *heirs);
     mark_heirs(first->body, heirs);
-    const bool recurs = heirs[first->index] && heirs[heir->index];
+    for (size_t i = 0; heirs[first->index] && i < p->event_count; i++) {
+        frozen[i] = frozen[i] || heirs[i];
+    }
     free(heirs);
-    return recurs;
 }
 
-bool rules_stale_term(const struct rules_program *program, size_t index,
-                      struct rules_stale_term *ret)
+void rules_stale_terms(const struct rules_program *program, void *to,
+                       void (*on_term)(void *to, const struct rules_stale_term *stale))
 {
-    require(index < program->event_count);
-    const struct event *e = program->events[index];
-    const struct term *term = inherits_date(e) ? price_in_block(e->body) : NULL;
-    for (size_t i = 0; term != NULL && i < program->event_count; i++) {
-        if (inherits_date(program->events[i]) && recurs_with(program, program->events[i], e)) {
-            *ret = (struct rules_stale_term){e->name, term->name, program->tokens[e->token].line};
-            return true;
+    require(on_term != NULL);
+    bool *frozen = mem_new(program->event_count + 1, sizeof *frozen);
+    for (size_t i = 0; i < program->event_count; i++) {
+        if (inherits_date(program->events[i])) {
+            mark_cycle(program, program->events[i], frozen);
         }
     }
-    return false;
+    for (size_t i = 0; i < program->event_count; i++) {
+        const struct event *e = program->events[i];
+        const struct term *term = frozen[i] ? price_in_block(e->body) : NULL;
+        if (term != NULL) {
+            on_term(to, &(struct rules_stale_term){e->name, term->name, e->token,
+                                                   program->tokens[e->token].line});
+        }
+    }
+    free(frozen);
 }

@@ -474,7 +474,7 @@ struct node *check_apply(struct checker *k, struct node *n)
         return check_balance(k, n);
     }
     if (method) {
-        struct node **items = compile_new(k->c, n->count + 1, sizeof(struct node *));
+        struct node **items = compile_new(k->c, n->count + 1, ITEM_SIZE(struct node *));
         items[0] = n->a;
         if (n->count > 0) {
             memcpy(items + 1, n->items, n->count * sizeof(struct node *));

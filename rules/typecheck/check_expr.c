@@ -10,7 +10,7 @@
 
 struct type *check_new_type(struct checker *k, enum type_kind kind)
 {
-    struct type *t = compile_new(k->c, 1, sizeof *t);
+    struct type *t = compile_new(k->c, 1, ITEM_SIZE(*t));
     t->kind = kind;
     t->by = -1;
     t->size_max = kind == TYPE_PARTY ? RULES_PARTY_MAX : 0;
@@ -125,7 +125,7 @@ struct local *check_bind(struct checker *k, struct bytes name, uint32_t token,
                          const struct type *type)
 {
     check_name_free(k, name, token);
-    struct local *l = compile_new(k->c, 1, sizeof *l);
+    struct local *l = compile_new(k->c, 1, ITEM_SIZE(*l));
     l->name = name;
     l->outer = k->locals;
     l->type = type;
@@ -495,8 +495,8 @@ struct node *check_record(struct checker *k, struct node *n, const struct type *
         compile_fail(k->c, n->token, "the name of the record must stand before '{' here");
     }
     n->type = type;
-    n->order = compile_new(k->c, n->count + 1, sizeof *n->order);
-    bool *given = compile_new(k->c, type->field_count + 1, sizeof *given);
+    n->order = compile_new(k->c, n->count + 1, ITEM_SIZE(*n->order));
+    bool *given = compile_new(k->c, type->field_count + 1, ITEM_SIZE(*given));
     for (uint32_t i = 0; i < n->count; i++) {
         uint32_t f = 0;
         while (f < type->field_count && !bytes_equal(type->fields[f].name, n->names[i])) {

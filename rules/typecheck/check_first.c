@@ -51,7 +51,7 @@ static struct node *check_page(struct checker *k, struct node *n, const struct t
     }
     n->index = rows->count;
     n->count = rows->count + (after != NULL ? after->count : 0);
-    n->items = compile_new(k->c, (size_t)n->count + 1, sizeof(struct node *));
+    n->items = compile_new(k->c, (size_t)n->count + 1, ITEM_SIZE(struct node *));
     for (uint32_t i = 0; i < rows->count; i++) {
         n->items[i] = rows->items[i];
     }

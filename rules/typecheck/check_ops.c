@@ -36,7 +36,7 @@ static void join_words(struct checker *k, struct type *t, const struct type *a,
     if (a->words == NULL || b->words == NULL || a->word_count + b->word_count > RULES_FIELDS_MAX) {
         return;
     }
-    struct bytes *words = compile_new(k->c, a->word_count + b->word_count, sizeof *words);
+    struct bytes *words = compile_new(k->c, a->word_count + b->word_count, ITEM_SIZE(*words));
     memcpy(words, a->words, a->word_count * sizeof *words);
     uint32_t count = a->word_count;
     for (uint32_t i = 0; i < b->word_count; i++) {
@@ -113,7 +113,7 @@ static struct node *fold_literal(struct checker *k, struct node *n, const struct
     if (e != NUM_OK || num_narrow(count, &narrow) != NUM_OK) {
         compile_fail(k->c, n->token, "this amount is too large");
     }
-    struct node *literal = compile_new(k->c, 1, sizeof *literal);
+    struct node *literal = compile_new(k->c, 1, ITEM_SIZE(*literal));
     *literal = *n;
     literal->type = to;
     literal->constant.as.number = count;
@@ -134,7 +134,7 @@ struct node *check_convert(struct checker *k, struct node *n, const struct type 
     if (factor == 1 && !always) {
         return n;
     }
-    struct node *convert = compile_new(k->c, 1, sizeof *convert);
+    struct node *convert = compile_new(k->c, 1, ITEM_SIZE(*convert));
     convert->kind = NODE_CONVERT;
     convert->token = n->token;
     convert->depth = n->depth + 1;
@@ -327,6 +327,8 @@ static struct unit common_unit(struct checker *k, struct node *n, const char *wh
     return u;
 }
 
+enum { JOINED_BYTES_MAX = 256 << 10 }; /* of a text that `+` makes */
+
 static struct node *check_sum(struct checker *k, struct node *n)
 {
     enum type_kind a = n->a->type->kind;
@@ -361,7 +363,7 @@ static struct node *check_sum(struct checker *k, struct node *n)
     } else {
         cannot(k, n, what);
     }
-    if (n->type->size_max > CONTRACT_BYTES_MAX || n->type->list_max > 100 * RULES_LIST_MAX) {
+    if (n->type->size_max > JOINED_BYTES_MAX || n->type->list_max > 100 * RULES_LIST_MAX) {
         compile_fail(k->c, n->token, "this becomes too long");
     }
     return n;

@@ -150,16 +150,16 @@ static void place_parameter(struct checker *k, struct stmt *s)
     if (t == NULL || !t->parameter || s->to.key_count > 0 || s->to.field.size > 0) {
         compile_fail(k->c, s->to.token, "only a parameter is set from a day on");
     }
-    struct node *row = compile_new(k->c, 1, sizeof *row);
+    struct node *row = compile_new(k->c, 1, ITEM_SIZE(*row));
     *row = (struct node){.kind = NODE_RECORD, .token = s->value->token, .count = 1};
-    row->items = compile_new(k->c, 1, sizeof(struct node *));
+    row->items = compile_new(k->c, 1, ITEM_SIZE(struct node *));
     row->items[0] = s->value;
-    row->names = compile_new(k->c, 1, sizeof *row->names);
+    row->names = compile_new(k->c, 1, ITEM_SIZE(*row->names));
     row->names[0] = t->row->fields[1].name;
     s->value = row;
     s->to.kind = PLACE_ROW;
     s->to.ref.table = t;
-    s->to.keys = compile_new(k->c, 1, sizeof(struct node *));
+    s->to.keys = compile_new(k->c, 1, ITEM_SIZE(struct node *));
     s->to.keys[0] = s->when;
     s->to.key_count = 1;
     s->when = NULL;
@@ -232,8 +232,8 @@ static void check_emit(struct checker *k, struct stmt *s)
         return;
     }
     struct type *t = check_new_type(k, TYPE_RECORD);
-    struct field *fields = compile_new(k->c, n->count + 1, sizeof *fields);
-    n->order = compile_new(k->c, n->count + 1, sizeof *n->order);
+    struct field *fields = compile_new(k->c, n->count + 1, ITEM_SIZE(*fields));
+    n->order = compile_new(k->c, n->count + 1, ITEM_SIZE(*n->order));
     for (uint32_t i = 0; i < n->count; i++) {
         n->items[i] = check_expr(k, n->items[i], NULL);
         check_no_ratio(k, n->items[i]);
@@ -280,11 +280,11 @@ static void check_schedule(struct checker *k, struct stmt *s)
                      "clock",
                      BYTES_ARG(s->name));
     }
-    s->arg_order = compile_new(k->c, s->arg_count + 1, sizeof *s->arg_order);
+    s->arg_order = compile_new(k->c, s->arg_count + 1, ITEM_SIZE(*s->arg_order));
     k->schedule_args = true;
     check_event_args(k, s->event, s->args, s->arg_names, s->arg_order, s->arg_count);
     k->schedule_args = false;
-    bool *given = compile_new(k->c, s->event->arg_count + 1, sizeof *given);
+    bool *given = compile_new(k->c, s->event->arg_count + 1, ITEM_SIZE(*given));
     for (uint32_t i = 0; i < s->arg_count; i++) {
         given[s->arg_order[i]] = true;
     }
@@ -419,7 +419,7 @@ static void check_tally(struct checker *k, struct stmt *s)
         s->tally->index = (uint32_t)k->tallies.count;
         compile_push(k->c, &k->tallies, s->tally);
     }
-    struct local *l = compile_new(k->c, 1, sizeof *l);
+    struct local *l = compile_new(k->c, 1, ITEM_SIZE(*l));
     *l =
         (struct local){.name = s->name, .outer = k->locals, .kind = LOCAL_TALLY, .tally = s->tally};
     k->locals = l;
@@ -469,7 +469,7 @@ static void check_side_body(struct checker *k, struct stmt *s, size_t i)
 {
     struct side *side = &s->sides[i];
     struct local *outer = k->locals;
-    struct local *l = compile_new(k->c, 1, sizeof *l);
+    struct local *l = compile_new(k->c, 1, ITEM_SIZE(*l));
     *l = (struct local){
         .name = side->name, .outer = k->locals, .slot = side->slot, .type = side->list->type->item};
     check_name_free(k, side->name, side->name_token);

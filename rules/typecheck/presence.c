@@ -143,7 +143,7 @@ static void add_fact(struct checker *k, const struct node *n)
     if (path.size == 0) {
         return;
     }
-    struct fact *f = compile_new(k->c, 1, sizeof *f);
+    struct fact *f = compile_new(k->c, 1, ITEM_SIZE(*f));
     *f = (struct fact){k->facts, path, n};
     k->facts = f;
 }
@@ -190,7 +190,7 @@ void presence_forget(struct checker *k, const struct table *table)
     const struct fact *kept = NULL;
     for (const struct fact *f = k->facts; f != NULL; f = f->next) {
         if (!reads_table(f->node, table)) {
-            struct fact *copy = compile_new(k->c, 1, sizeof *copy);
+            struct fact *copy = compile_new(k->c, 1, ITEM_SIZE(*copy));
             *copy = (struct fact){kept, f->path, f->node};
             kept = copy;
         }

@@ -4,9 +4,10 @@
 
 #include "server/access/secrets.h"
 
-/* Clause 0.4 rejects with "ACCOUNT would stand at BALANCE" (rules/eval/apply.c). */
+/* Clause 0.4 rejects with "ACCOUNT would fall below its limit", and below level 6 with "ACCOUNT
+ * would stand at BALANCE" (rules/eval/apply.c). */
 #define LIMIT_CLAUSE "0.4"
-#define LIMIT_WORDS " would stand at "
+#define LIMIT_WORDS " would "
 #define LIMIT_REDACTED "an account that you may not read would fall below its limit"
 
 /* The text before the last occurrence of `word`; empty if there is none. */

@@ -15,7 +15,7 @@ static struct node *compile_expr(struct compile *c, const struct expr_name *name
     lex_run(c);
     struct node *n = parse_only_expr(c);
     struct checker k = {.c = c, .p = c->program, .mode = CHECK_CONSTANT};
-    k.slots = compile_new(c, RULES_SLOTS_MAX, sizeof *k.slots);
+    k.slots = compile_new(c, RULES_SLOTS_MAX, ITEM_SIZE(*k.slots));
     for (size_t i = 0; i < count; i++) {
         struct local *l = check_bind(&k, names[i].name, 0, names[i].type);
         require(l->slot == i);

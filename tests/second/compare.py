@@ -40,8 +40,8 @@ class Comparison:
         (folder / "text.rules").write_text(text)
         self.contract = Contract(text)
 
-    def product(self, command: str, *files: Path) -> list[str]:
-        words = [self.concordat, "rules", command, *map(str, [self.folder / "text.rules", *files])]
+    def product(self, command: str, *files: Path | str) -> list[str]:
+        words = [self.concordat, "contract", command, *map(str, [self.folder / "text.rules", *files])]
         done = subprocess.run(words, capture_output=True, check=False)
         if done.returncode:
             raise Difference(f"{command} exits with {done.returncode}: {done.stderr.decode()}")
@@ -57,11 +57,13 @@ class Comparison:
         bare = (encode({k: v for k, v in line.items() if k not in ADVICE}) for line in lines)
         self.same("check", bare, self.contract.summary())
 
-    def test(self) -> list[list[Line]]:
+    def test(self, name: str) -> list[list[Line]]:
         examples = [Example(self.contract, test) for test in self.contract.tests]
         if examples:
+            # The frozen texts have tests that move time back.
+            level = ["--level=5"] if name.startswith("tests/vectors/rules/") else []
             # Optional lines are comments to the language.
-            plain = (line for line in self.product("test") if "with" not in json.loads(line))
+            plain = (line for line in self.product("test", *level) if "with" not in json.loads(line))
             self.same("test", plain, (example.run() for example in examples))
         return [example.lines for example in examples if example.lines]
 
@@ -77,7 +79,7 @@ class Comparison:
 
     def everything(self, name: str, seed: int, rounds: int) -> None:
         self.check()
-        stories = self.test()
+        stories = self.test(name)
         if recorded := recorded_events(name):
             self.play(Run(self.contract), recorded)
             stories.append([json.loads(line) for line in recorded])

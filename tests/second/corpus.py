@@ -12,7 +12,7 @@ from language_pages import language_pages  # noqa: E402
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-CONTRACT_BYTES_MAX = 262144
+CONTRACT_BYTES_MAX = 512 << 10
 FOLDERS = ["contracts", "tests/vectors/rules"]
 EXAMPLE = re.compile(r"^```rules(?: (file|frame)=\S+)?\n(.*?)^```", re.M | re.S)
 

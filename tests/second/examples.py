@@ -75,6 +75,9 @@ class Example(Host):
     def wait(self, node: Node) -> None:
         self.now = self.scope.compile(node).run(self.machine())
         self.lines.append({"tick": civil.time_text(self.now)})
+        self.fire_due()
+
+    def fire_due(self) -> None:
         self.results = []
         while timer := self.due(self.now):
             self.results.append(self.fire(timer))
@@ -86,6 +89,7 @@ class Example(Host):
         event = self.header.events[name]
         if at:
             self.now = self.scope.compile(at).run(self.machine())
+            self.fire_due()
         names = self.scope.arguments(given, event.arguments).run(self.machine())
         shown = self.header.measures.show(names, event.arguments)
         now = civil.time_text(self.now)

@@ -9,7 +9,7 @@
 #include "crypto/sha256.h"
 #include "rules/rules.h"
 
-enum { TEXT_MAX = 256 << 10 };
+enum { TEXT_MAX = 512 << 10 };
 
 /* The date after "effective " gives way to the day; both have ten characters. */
 static void set_effective(char *text, const char *since)

@@ -15,7 +15,7 @@
 #include "crypto/sha256.h"
 #include "rules/rules.h"
 
-enum { CASES = 15, TEXT_MAX = 256 << 10, LIMIT_MAX = 900000 };
+enum { CASES = 15, TEXT_MAX = 512 << 10, LIMIT_MAX = 900000 };
 
 #define SLOT "-07-02T10:00:00Z"
 #define NOW "-07-02T08:00:00Z"

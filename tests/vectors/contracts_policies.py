@@ -22,7 +22,7 @@ FURTHER_TESTS = ROOT / "tests/vectors/data/policy_tests"
 EQUIVALENT_CONDITIONS = ROOT / "tests/vectors/data/equivalent_conditions.tsv"
 OPENED_SUMS = ROOT / "tests/vectors/data/opened_sums.tsv"
 REFERENCES, SUMS_SECTION = ROOT / "docs/reference/contracts", "What sums reveal"
-DEPLOYMENT_BYTES_MAX = 256 << 10  # ARGS_BYTES_MAX
+DEPLOYMENT_BYTES_MAX = 640 << 10  # DEPLOY_ARGS_BYTES_MAX
 SETTINGS_BYTES = 2 << 10  # left for the request's frame, and for a scheme's names and settings
 OPTIONAL = r"(?://\+\w* )"
 # A line that names readers, and its continuation lines, which are indented further.
@@ -51,7 +51,8 @@ def check_policy(name, contract, policy):
     assert done.returncode == 0 and "does not read" in policy, f"{name}: {done.stderr}"
     for statement in re.findall(r"^allow .*\n(?:  .*\n)+", policy, re.M):
         done = run_tests(contract, policy.replace(statement, ""))
-        assert done.returncode == 1 and "does not read" in done.stderr, \
+        needed = "does not read" in done.stderr or "between them shows both" in done.stderr
+        assert done.returncode == 1 and needed, \
             f"{name}: no test needs {statement}"
 
 

@@ -17,7 +17,7 @@
 #include "rules/tools/grace_risk.h"
 #include "tests/vectors/test_files.h"
 
-enum { FILES_MAX = 32, TEXT_MAX = 256 << 10 };
+enum { FILES_MAX = 32, TEXT_MAX = 512 << 10 };
 
 static struct rules_registry *registry;
 static struct rules_program *programs[FILES_MAX];

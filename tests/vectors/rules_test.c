@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
 #include "base/limits.h"
+#include "base/mem.h"
 #include "crypto/sha256.h"
 #include "rules/rules.h"
 
@@ -104,7 +104,9 @@ int main(int argc, char **argv)
         return 77;
     }
     struct rules_registry *registry = rules_registry_default();
-    struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
+    /* The frozen texts have tests that move time back. */
+    const bool is_frozen = strstr(argv[1], "vectors/rules/") != NULL;
+    struct rules_env env = {registry, sha256, is_frozen ? 5 : RULES_LEVEL_LAST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
     struct buf out;

@@ -52,9 +52,9 @@ static int decide(const struct given *g,
     e = dry ? err_ok() : govern_signers(g, &s.profile, &s.arena, &signers, &s.why);
     struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
-    if (!failed(e) && args.size > ARGS_BYTES_MAX) {
-        e = err_fail(&s.why, ERR_LIMIT, "%s: with its frame larger than %d bytes", g->arguments[0],
-                     ARGS_BYTES_MAX);
+    if (!failed(e) && args.size > event_args_max(&event)) {
+        e = err_fail(&s.why, ERR_LIMIT, "%s: with its frame larger than %zu bytes", g->arguments[0],
+                     event_args_max(&event));
     }
     if (!failed(e)) {
         govern_body(&s.profile, &event, dry ? "ledger" : signers.list[0].party, &body);
@@ -79,9 +79,8 @@ const struct command CONTRACT_DEPLOY = {
     1,
     "Deploy a contract version\n\n"
     "Requires the signatures of a majority of institutions. From feature level 3,\n"
-    "the read policy beside FILE is tested and deployed with it. If an unedited\n"
-    "delivered contract does not fit the ledger, the newest earlier version that does\n"
-    "is deployed instead, with a warning.",
+    "the read policy beside FILE is tested and deployed with it. Without one, a later\n"
+    "version keeps the policy of the previous one.",
     DEPLOY_OPTIONS,
     "  concordat contract deploy contracts/community.rules\n"
     "  concordat contract deploy community.rules --dry-run\n"

@@ -16,10 +16,8 @@
 #include "input/json_access.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
-#include "rules/tools/quotients.h"
 #include "rules/tools/retention.h"
 #include "rules/tools/table_end.h"
-#include "rules/tools/timer_chains.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
@@ -87,57 +85,13 @@ static void warn_if_multiplying(void *map, const struct rules_lint_finding *r)
     }
 }
 
-static void warn_of_stale_term(const struct rules_stale_term *stale, struct source_map *map)
-{
-    const struct source_place place = source_map_locate(map, stale->line, 0);
-    report_warning(
-        "%s:%u: the timer '%.*s' recurs without `dated`, so it keeps the legal date "
-        "on which its chain began, and never sees a later value of '%.*s'; give it `dated "
-        "day(now, ZONE)` or, if such timers already wait, read the term as %.*s[DAY]",
-        place.file->path, place.line, BYTES_ARG(stale->event), BYTES_ARG(stale->term),
-        BYTES_ARG(stale->term));
-}
-
 static void warn_of_timers(const struct rules_program *p, struct source_map *map)
 {
     for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
-        struct rules_stale_term stale;
         if (rules_program_event(p, i)->clock) {
             rules_lint(p, i, map, warn_if_multiplying);
         }
-        if (rules_stale_term(p, i, &stale)) {
-            warn_of_stale_term(&stale, map);
-        }
     }
-}
-
-struct quotient_warnings {
-    struct source_map *map;
-    json_t *given; /* a definition or procedure has a copy for each use */
-};
-
-static void warn_of_quotient(void *to, uint32_t line)
-{
-    const struct quotient_warnings *w = to;
-    const struct source_place place = source_map_locate(w->map, line, 0);
-    const char *where = arena_printf(&w->map->arena, "%s:%u", place.file->path, place.line);
-    if (json_object_get(w->given, where) == NULL) {
-        json_object_set_new_nocheck(w->given, where, json_true());
-        report_warning(
-            "%s: this division of whole numbers loses its remainder, and an amount "
-            "is computed from it; multiply first and round(…) once, or count whole units with "
-            "round(a * 100 pct / b, int, down)",
-            where);
-    }
-}
-
-static void warn_of_quotients(const struct rules_program *p, struct source_map *map)
-{
-    struct quotient_warnings warnings = {map, json_object()};
-    for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
-        rules_truncated_quotients(p, i, &warnings, warn_of_quotient);
-    }
-    json_decref(warnings.given);
 }
 
 static json_t *event_json(const struct rules_program *p, size_t index, struct source_map *map)
@@ -197,6 +151,11 @@ struct plain_text {
     bool lists_variants;    /* otherwise scripts would find events that the text lacks */
 };
 
+static int check_variant(void *ctx, const struct variant *v)
+{
+    return law_charges_right(&v->file) ? EXIT_DONE : EXIT_REFUSED;
+}
+
 static int print_variant(void *ctx, const struct variant *v)
 {
     const struct plain_text *plain = ctx;
@@ -209,7 +168,7 @@ static int print_variant(void *ctx, const struct variant *v)
             show_json_line(json_incref(line));
         }
     }
-    return EXIT_DONE;
+    return check_variant(NULL, v);
 }
 
 static void print_permanent(const struct rules_program *p, struct arena *a)
@@ -346,17 +305,19 @@ static int run_check(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
+    if (!law_charges_right(&t)) {
+        return law_file_close(&t, EXIT_REFUSED);
+    }
     struct source_map map;
     source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
     generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
-    warn_of_quotients(t.program, &map);
     variants_warn_of_labels(&t, NULL);
     policy_file_warn_retention_beside(&t, &map.arena);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);
         if (code == EXIT_DONE) {
-            code = variants_visit(&t, NULL, NULL);
+            code = variants_visit(&t, NULL, check_variant);
         }
     } else if (given_has(g, "retention")) {
         print_permanent(t.program, &map.arena);
@@ -373,9 +334,9 @@ static int run_check(const struct given *g)
     "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
-    "required feature level, if above 1. Warns if a timer can multiply or keeps an\n"              \
-    "old price, and if a generated file was edited or is older than its source or a\n"             \
-    "module. Also compiles the optional lines."
+    "required feature level, if above 1. Refuses a whole-number division that\n"                   \
+    "reaches an amount, and a recurring timer that keeps an old price. Also compiles\n"            \
+    "the optional lines."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

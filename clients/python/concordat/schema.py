@@ -20,6 +20,7 @@ BOOL, INT, STRING, BYTES, DATE, TIMESTAMP, DURATION, PARTY, AMOUNT, LIST, RECORD
 PARTY_NAME = re.compile(r"[a-z0-9._:-]{1,64}")
 PLAIN_KEY = re.compile(r"[A-Za-z0-9_.:+-]+")
 ARGS_BYTES_MAX = 256 << 10
+DEPLOY_ARGS_BYTES_MAX = 640 << 10
 FRESH_S = 60.0
 T = TypeVar("T")
 
@@ -78,8 +79,10 @@ class Schema:
     def encode(self, event: Message, args: object) -> bytes:
         """The very bytes that the command makes (docs/reference/formats/rules.md)."""
         encoded = self._fields(event.arguments, args, "args")
-        if len(encoded) > ARGS_BYTES_MAX:
-            raise BadArgument("args", f"larger than {ARGS_BYTES_MAX} bytes", "split the event")
+        deploys = self.name == "ledger" and event.name in ("contract_deploy", "propose")
+        limit = DEPLOY_ARGS_BYTES_MAX if deploys else ARGS_BYTES_MAX
+        if len(encoded) > limit:
+            raise BadArgument("args", f"larger than {limit} bytes", "split the event")
         return encoded
 
     def _fields(self, fields: Sequence[Message], given: object, path: str) -> bytes:

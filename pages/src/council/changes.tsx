@@ -10,11 +10,19 @@ import { Contract } from "./contract";
 import { type Two, useDifference } from "./difference";
 import { type Motion, named } from "./motion";
 import { Readers } from "./readers";
+import { NewReaders } from "./review";
 import { spokenArguments } from "./sentences";
 
 function Policy({ motion }: { motion: Motion }) {
   return (
-    <Loaded load={useDifference(motion)}>{({ policy }) => <Readers policy={policy} />}</Loaded>
+    <Loaded load={useDifference(motion)}>
+      {({ policy, opens }) => (
+        <>
+          <NewReaders widening={opens} />
+          <Readers policy={policy} />
+        </>
+      )}
+    </Loaded>
   );
 }
 

@@ -13,11 +13,16 @@ interface TimerGroup {
   events: string[];
 }
 
+interface Widening {
+  readers: Record<string, string[]>;
+  not_sensitive: string[];
+}
+
 interface Restoration {
   rules_of: number;
   same_policy: boolean;
   adapted: string;
-  widening: { readers: Record<string, string[]>; not_sensitive: string[] } | null;
+  widening: Widening | null;
 }
 
 interface KeptRoles {
@@ -33,18 +38,15 @@ export interface Review {
   /** Missing if none is affected, or if the user may not list timers. */
   timers?: { complete: boolean; groups: TimerGroup[] };
   restores?: Restoration[];
+  /** Only if the read policy lifts a restriction. */
+  opens?: Widening;
   stale_terms?: { version: number; event: string; term: string }[];
 }
 
-function Restores({ restoration }: { restoration: Restoration }) {
-  const { rules_of: version, same_policy, adapted, widening } = restoration;
+export function NewReaders({ widening }: { widening: Widening | null | undefined }) {
   const unmarked = widening?.not_sensitive ?? [];
   return (
     <>
-      <p>
-        {t(same_policy ? "council.restores" : "council.restores.rules", { version })}{" "}
-        {adapted && t("council.restores.adapted", { what: adapted })}
-      </p>
       {Object.entries(widening?.readers ?? {}).map(([reader, data]) => (
         <Notice key={reader} tone="warn">
           {t("council.restores.readers", { reader, data: data.join(", ") })}
@@ -55,6 +57,19 @@ function Restores({ restoration }: { restoration: Restoration }) {
           {t("council.restores.sensitive", { data: unmarked.join(", ") })}
         </Notice>
       )}
+    </>
+  );
+}
+
+function Restores({ restoration }: { restoration: Restoration }) {
+  const { rules_of: version, same_policy, adapted, widening } = restoration;
+  return (
+    <>
+      <p>
+        {t(same_policy ? "council.restores" : "council.restores.rules", { version })}{" "}
+        {adapted && t("council.restores.adapted", { what: adapted })}
+      </p>
+      <NewReaders widening={widening} />
     </>
   );
 }
@@ -94,6 +109,7 @@ export function VersionReview({
   const contract = headingOf(motion)?.contract ?? "";
   return (
     <>
+      <NewReaders widening={review.opens} />
       {restores.map((one) => (
         <Restores key={one.rules_of} restoration={one} />
       ))}

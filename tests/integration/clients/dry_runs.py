@@ -28,7 +28,8 @@ def main(bench, _args):
         return tom.start("Contracts/Simulate", body=body, **options).events
 
     own, = dry_run("collect", {"debtor": "tom", "amount": 501})
-    check(own.outcome.text == "purse[tom] would stand at -1.00 EUR", "he reads his own balance")
+    check(own.outcome.text == "purse[tom] would fall below its limit",
+          "a rejection names his own account, and no balance")
     later = dry_run("collect", {"debtor": "tom", "amount": 1}, now_ns=time.time_ns() + 7200 * 10**9)
     check([e.timer for e in later] == [True, False] and "purse[lea]" not in str(later),
           "of the timers that would fire first he sees only his own")

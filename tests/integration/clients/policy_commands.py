@@ -88,9 +88,23 @@ def own_contract(bench):
           "voters are warned of a policy that bypassed the check")
     write(bench, "library.rules", LIBRARY.replace("1 effective 2020-01-01",
                                                   "2 effective 2020-01-01 replaces 1"))
-    check("lose access" in bench.run("proposal", "new", "contract", rules, "--no-policy").stderr
-          and "No read policy" in bench.run("proposal", "show", "5", "--lang", "en").stdout,
-          "proposer and voters learn that an upgrade drops the policy")
+    Path(bench.folder, "library.access").unlink()
+    bench.run("proposal", "new", "contract", rules)
+    equal(bench.json("contract", "get", "town.library")["policy"],
+          POLICY.replace("version 1", "version 2"), "a version without a policy keeps the last one")
+    closed = write(bench, "closed.access", 'access 2 for version 2\nonly "no" on table fine\n')
+    bench.run("contract", "set-policy", "town.library", closed)
+    third = LIBRARY.replace("1 effective 2020-01-01", "3 effective 2020-01-01 replaces 2")
+    write(bench, "library.rules", third)
+    bench.run("proposal", "new", "action", "contract_deploy", "--arg", f"text={third}",
+              *key(bench, "ville"))
+    check("removes inferred" in bench.run("proposal", "show", "6", "--lang", "en").stdout,
+          "voters see the policy that a raw deployment keeps")
+    opened = write(bench, "open.access", "access 1 for version 3\n")
+    said = bench.run("proposal", "new", "contract", rules, "--policy", opened, *key(bench, "ville"))
+    for text in said.stderr, bench.run("proposal", "show", "7", "--lang", "en").stdout:
+        check("readers that version 3 may add" in text and "table fine" in text,
+              "proposer and voters learn what an explicit policy opens")
 
 
 def founding(bench):

@@ -122,7 +122,7 @@ def operators_are_told(bench, officer):
     check(any('alarm="timer-refused"' in line and line.endswith(" 1") for line in lines),
           "Prometheus is told")
     said = bench.run("timer", "list", BONUS, "--refused", *AT_HOME, profile=officer).stdout
-    check('"whom":["ann","bob"]' in said and "budget would stand at -1.00 EUR" in said,
+    check('"whom":["ann","bob"]' in said and "budget would fall below its limit" in said,
           f"an officer at home reads why:\n{said}")
     told = bench.lines("timer", "list", profile=profile_of(bench, "energie"))
     check(len(told) == 2 and not any({"event", "args", "outcome"} & set(t) for t in told) and

@@ -184,11 +184,15 @@ def recurring_timers_are_reviewed(bench, one_key):
     fee = f"transfer fee from dues[office] to club\n{AGAIN}"
     source = Path(garden_version(bench, 6, "2999-01-01", fee))
     source.write_text(source.read_text("utf-8") + "term fee: EUR = 3 EUR\n", "utf-8")
+    said = bench.run("proposal", "new", "contract", source, *one_key, code=1).stderr
+    check("recurs without `dated`" in said, "a recurring timer with frozen terms is not proposed")
+    meant = source.read_text("utf-8").replace("transfer fee", 'transfer fee[day(now, "UTC")]')
+    source.write_text(meant, "utf-8")
     opened = bench.run("proposal", "new", "contract", source, "--json", *one_key)
     number = json.loads(opened.stdout.splitlines()[-1])["proposal"]["number"]
     shown = bench.run("proposal", "show", str(number), "--lang", "en").stdout
     for said in opened.stderr, shown:
-        check("'tick' recurs without `dated`" in said and "keeps the old terms permanently" in said,
+        check("keeps the old terms permanently" in said,
               "proposer and voters learn that a recurring timer misses changed terms")
     source.write_text(source.read_text("utf-8").replace("2999", "2022").replace(
         "by clock", 'by clock dated day(now, "UTC")'), "utf-8")

@@ -14,7 +14,7 @@ CONCORDAT = os.path.abspath(sys.argv[1])
 CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
 BANK_PAGE = CONTRACTS.parent / "docs/reference/bank.md"
 RETENTION_PAGE = CONTRACTS.parent / "docs/reference/contracts/retention.md"
-BYTES_MAX = 262144  # of a contract, and of a test file
+BYTES_MAX = 524288  # of a contract, and of a test file
 HEAD = """rules 1
 contract a.b version 1 effective 2026-07-01
 measure EUR to 0.01
@@ -134,10 +134,10 @@ def test_size_limit():
             write("a.tests/a.test", padded(paying("a"), file_size))
             equal(tested("a.rules"), ["a"])
     write("a.tests/a.test", padded(paying("a"), BYTES_MAX + 1))
-    has(run("test", "a.rules", code=1).stderr, "a.test:1:1: a test file has at most 262144 bytes")
+    has(run("test", "a.rules", code=1).stderr, "a.test:1:1: a test file has at most 524288 bytes")
     write("a.tests/a.test", paying("a"))
     write("a.rules", padded(PLAIN, BYTES_MAX + 1))
-    has(run("test", "a.rules", code=2).stderr, "262144")
+    has(run("test", "a.rules", code=2).stderr, "524288")
 
 
 def test_tools_take_the_largest_contract_with_the_largest_test_file():
@@ -160,7 +160,7 @@ def test_tools_take_the_largest_contract_with_the_largest_test_file():
     has(run("try", "a.rules", stdin=session).stdout, "6.00 EUR")
     equal(tested("a.tests/tried.test"), ["tried"])
     refused = run("try", "old.rules", stdin=session, code=2)
-    has(refused.stderr, "old.rules would exceed 262144 bytes")
+    has(refused.stderr, "old.rules would exceed 524288 bytes")
     equal(read("old.rules"), largest(PLAIN))
 
 

@@ -3,6 +3,7 @@
 what they print, what they write, and their exit codes."""
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -133,22 +134,38 @@ def test_timer_warnings(path):
         with open(path, "w", encoding="utf-8") as f:
             f.write(f"{HEAD}{table}{body} }}\n")
         code, _, err = run("check", path)
-        check(body, (code, ":7: warning: the timer 'charge' schedules itself" in err), (0, warned))
+        check(body, (code, ":7: the timer 'charge' schedules itself" in err), (0, warned))
     again = f"transfer fee from owed to income\n{again} }}\n"
     fee = "term fee: EUR = 1 EUR\naccount owed: EUR overdraft unlimited\naccount income: EUR\n"
-    for dated, warned in ("", True), ('dated day(now, "UTC")', False):
+    for dated, refused in ("", True), ('dated day(now, "UTC")', False):
         with open(path, "w", encoding="utf-8") as f:
             f.write(f"{HEAD}{fee}on charge() signed by clock {dated} {{\n{again}")
         code, _, err = run("check", path)
-        check("a recurring fee", (code, ":8: warning: the timer 'charge' recurs without" in err),
-              (0, warned))
+        check("a recurring fee", (code, ":8:4: this timer recurs without `dated`" in err),
+              (int(refused), refused))
     delivered = sorted((Path(__file__).resolve().parents[3] / "contracts").glob("*.rules"))
     check("delivered contracts are found", bool(delivered), True)
     for contract in delivered:
         check(f"warnings about {contract.name}", run("check", str(contract))[2], "")
 
 
-def test_quotient_warnings(path):
+def test_time_in_tests(path):
+    text = (f'{HEAD}party office = "x"\ntable held [n: int] {{ on_hold: bool }}\n'
+            'on hold() signed by office dated day(now, "UTC") {\n'
+            '  set held[1] = { on_hold: true }\n  schedule lapse() at now + duration("72h")\n}\n'
+            'on lapse() signed by clock { remove held[1] }\n'
+            'on take() signed by office dated day(now, "UTC") {\n'
+            '  clause 1 "In time"\n  require 1 in held else "lapsed"\n}\n'
+            'test "t" from 2030-01-01 {\n  when hold() by "x"\n  when take() by "x" at ')
+    for time, level, said in (("2030-01-02T00", 6, ""), ("2030-02-01T00", 6, "lapsed"),
+                              ("2030-01-01T11", 6, "time cannot go back"),
+                              ("2030-02-01T00", 5, ""), ("2030-01-01T11", 5, "")):
+        Path(path).write_text(f'{text}timestamp("{time}:00:00Z")\n}}\n', encoding="utf-8")
+        code, _, err = run("test", path, f"--level={level}")
+        check(f"at {time}, level {level}: {err}", (code, said in err), (int(bool(said)), True))
+
+
+def test_quotients_are_refused(path):
     header = ("term fee: EUR = 120 EUR\naccount owed: EUR overdraft unlimited\n"
               'account income: EUR\nparty office = "x"\n'
               "define part(n: int): int = n / 12\ndefine times(n: int): EUR = fee * n\n"
@@ -160,6 +177,7 @@ def test_quotient_warnings(path):
             ("let q = months / 12\nlet r = months > 0 ? q + 1 : 0\n" + pay("fee * r"), "let q"),
             (pay("fee * (months / 12 * 2)"), "transfer fee * (months"),
             (pay("fee * part(months)") + pay("fee * part(1)"), "define part"),
+            (pay("fee * min(months / 12, 3)"), "transfer fee * min"),
             (pay("times(months / 12)"), "transfer times"),
             ("do charge(months / 12)\n", "do charge(months"),
             ("let q = months / 12\n" + pay("(q > 0 ? fee : 0 EUR)"), None),
@@ -170,8 +188,8 @@ def test_quotient_warnings(path):
         code, _, err = run("check", path)
         lines = [n for n, line in enumerate(text.splitlines(), 1)
                  if division and line.startswith(division)]
-        check(body, (code, [line.partition(" of whole")[0] for line in err.splitlines()]),
-              (0, [f"concordat: {path}:{n}: warning: this division" for n in lines]))
+        found = re.findall(r":(\d+):\d+: this division of whole numbers", err)
+        check(body, (code, [int(n) for n in found]), (len(lines), lines))
 
 
 def main():
@@ -188,7 +206,8 @@ def main():
         test_mutate(path)
         test_explain(path)
         test_timer_warnings(path)
-        test_quotient_warnings(path)
+        test_quotients_are_refused(path)
+        test_time_in_tests(path)
     print("fmt, mutate, explain, help: as stated")
 
 

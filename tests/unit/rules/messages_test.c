@@ -86,11 +86,12 @@ static void test_too_long(void **state)
     struct rules_env env = {registry, sha256, RULES_LEVEL_FIRST};
     struct rules_program *p = NULL;
     struct rules_diag diag;
-    char *text = mem_new(CONTRACT_BYTES_MAX + 1, 1);
-    memset(text, ' ', CONTRACT_BYTES_MAX + 1);
-    assert_true(failed(rules_compile(&env, bytes_of(text, CONTRACT_BYTES_MAX + 1), &p, &diag)));
+    char *text = mem_new(LEVEL_5_CONTRACT_BYTES_MAX + 1, 1);
+    memset(text, ' ', LEVEL_5_CONTRACT_BYTES_MAX + 1);
+    assert_true(
+        failed(rules_compile(&env, bytes_of(text, LEVEL_5_CONTRACT_BYTES_MAX + 1), &p, &diag)));
     assert_string_equal(diag.message, "a contract has at most 262144 bytes");
-    assert_true(failed(rules_compile(&env, bytes_of(text, CONTRACT_BYTES_MAX), &p, &diag)));
+    assert_true(failed(rules_compile(&env, bytes_of(text, LEVEL_5_CONTRACT_BYTES_MAX), &p, &diag)));
     assert_non_null(strstr(diag.message, "'rules' is expected here"));
     free(text);
     rules_registry_free(registry);

@@ -106,6 +106,105 @@ static void test_a_voted_policy_is_visible_after_its_block(void **state)
     assert_policy(TINY, 1, "new", 2);
 }
 
+#define CLOSED(version) "access 2 for version " version "\nonly \"closed\" on table seen\n"
+
+static void test_a_version_keeps_its_policy_from_level_6(void **state)
+{
+    (void)state;
+    world_open_at(&w, 6, NULL, 0);
+    assert_string_equal(council_decide(&w, "contract_deploy", deployment(1, CLOSED("1"))), "");
+    assert_string_equal(council_decide(&w, "contract_deploy", council_contract(&w, 2)), "");
+    world_restart(&w);
+    assert_policy(TINY, 2, CLOSED("2"), 1);
+    assert_string_equal(council_decide(&w, "contract_deploy", deployment(3, "")), "");
+    assert_policy(TINY, 3, CLOSED("3"), 1);
+
+    const char *unfit = "access 2 for version 3\nonly \"closed\" on table other\n";
+    assert_string_equal(council_decide(&w, "policy_set", policy_args(3, unfit)), "");
+    assert_string_equal(council_decide(&w, "contract_deploy", council_contract(&w, 4)), "31.3");
+    const char *open = "access 1 for version 4\n";
+    assert_string_equal(council_decide(&w, "contract_deploy", deployment(4, open)), "");
+    assert_policy(TINY, 4, open, 1);
+}
+
+static void test_a_policy_of_the_same_block_is_not_skipped(void **state)
+{
+    (void)state;
+    world_open_at(&w, 6, NULL, 0);
+    struct plan plan = council_majority("contract_deploy", deployment(1, CLOSED("1")));
+    plan.actions[1] = plan.actions[0];
+    plan.actions[1].args = council_contract(&w, 2);
+    assert_int_equal(world_do(&w, &plan).end, LEDGER_ACCEPTED);
+    assert_policy(TINY, 0, CLOSED("1"), 1);
+}
+
+/* A fund with one more line in its event, and a policy. */
+static const char *deploy_fund(const char *statement, const char *policy)
+{
+    struct buf args;
+    buf_init(&args, DEPLOY_ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "policy", bytes_text(policy));
+    rules_args_put_text(
+        &args, "text",
+        bytes_text(arena_printf(&w.arena,
+                                "rules 1\ncontract test.fund version 1 effective 2026-07-01\n"
+                                "measure EUR to 0.01\nparty teller = \"teller\"\n"
+                                "account budget: EUR\naccount credit [who: party]: EUR\n"
+                                "on give(who: party, n: int) signed by teller\n"
+                                "  dated day(now, \"UTC\") {\n  clause 1 \"A voucher\"\n"
+                                "  transfer 1 EUR from budget to credit[who]\n%s\n}\n",
+                                statement)));
+    return council_decide(&w, "contract_deploy", council_args(&w, &args));
+}
+
+#define ONLY "access 2 for version 1\nonly \"closed\" on account credit"
+#define TRUNCATES "let part = n / 30 transfer 300 EUR * part from budget to credit[who]"
+
+static void test_level_6_refuses_a_leak_and_a_lost_remainder(void **state)
+{
+    (void)state;
+    world_open_at(&w, 6, NULL, 0);
+    assert_string_equal(deploy_fund("", ONLY), "31.4");
+    assert_string_equal(deploy_fund(TRUNCATES, ""), "1.1");
+    assert_string_equal(deploy_fund("", ONLY ", budget"), "");
+    world_close(&w);
+    world_open_at(&w, 5, NULL, 0);
+    assert_string_equal(deploy_fund(TRUNCATES, ONLY), "");
+}
+
+static void test_a_contract_has_512_kib_from_level_6(void **state)
+{
+    (void)state;
+    enum { PADDING = CONTRACT_BYTES_MAX - 400 };
+    world_open_at(&w, 6, NULL, 0);
+    char *blank = memset(arena_new(&w.arena, CONTRACT_BYTES_MAX + 1, 1), '\n', CONTRACT_BYTES_MAX);
+    assert_string_equal(deploy_fund(blank, ""), "1.1");
+    assert_string_equal(deploy_fund(blank + CONTRACT_BYTES_MAX - PADDING, ""), "");
+    world_restart(&w);
+    world_close(&w);
+
+    world_open_at(&w, 5, NULL, 0);
+    const struct bytes args =
+        bytes_of(arena_new(&w.arena, ARGS_BYTES_MAX + 1, 1), ARGS_BYTES_MAX + 1);
+    const struct plan plan = council_majority("contract_deploy", args);
+    assert_string_equal(world_admit(&w, world_envelope(&w, &plan)).refusal.text,
+                        "body.events[0].args: longer than 262144 bytes");
+}
+
+static void test_level_6_names_todays_commands(void **state)
+{
+    (void)state;
+    struct buf args;
+    world_open_at(&w, 6, NULL, 0);
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "name", bytes_text("unknown"));
+    rules_args_put_text(&args, "value", bytes_text("1"));
+    const struct plan plan = council_majority("setting_change", council_args(&w, &args));
+    assert_string_equal(
+        world_text(&w, world_do(&w, &plan).text),
+        "args.name: there is no such setting; `concordat ledger list-settings` shows all");
+}
+
 static void test_level_2_rejects_as_before(void **state)
 {
     (void)state;
@@ -164,6 +263,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_a_policy_belongs_to_one_version, down),
         cmocka_unit_test_teardown(test_a_voted_policy_is_visible_after_its_block, down),
+        cmocka_unit_test_teardown(test_a_version_keeps_its_policy_from_level_6, down),
+        cmocka_unit_test_teardown(test_a_policy_of_the_same_block_is_not_skipped, down),
+        cmocka_unit_test_teardown(test_level_6_refuses_a_leak_and_a_lost_remainder, down),
+        cmocka_unit_test_teardown(test_a_contract_has_512_kib_from_level_6, down),
+        cmocka_unit_test_teardown(test_level_6_names_todays_commands, down),
         cmocka_unit_test_teardown(test_level_2_rejects_as_before, down),
         cmocka_unit_test_teardown(test_strict_reads_by_vote, down),
         cmocka_unit_test_teardown(test_genesis, down),

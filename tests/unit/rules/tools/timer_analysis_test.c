@@ -100,13 +100,20 @@ static void deadlines_and_timers_that_follow_the_clock_are_none(void **state)
     expect_risk(RULES_GRACE_SAFE, TEXTS);
 }
 
+static void keep_first(void *to, const struct rules_stale_term *stale)
+{
+    struct rules_stale_term *first = to;
+    *first = first->line == 0 ? *stale : *first;
+}
+
 /* Of the text's first event. `term` is empty if it keeps none. */
 static void expect_stale(const char *term, const char *text)
 {
     struct law law = law_compile(text);
     struct rules_stale_term stale = {.term = bytes_text("")};
-    assert_int_equal(rules_stale_term(law.program, 0, &stale), term[0] != '\0');
-    assert_true(bytes_equal(stale.term, bytes_text(term)));
+    rules_stale_terms(law.program, &stale, keep_first);
+    const bool is_first = bytes_equal(stale.event, rules_program_event(law.program, 0)->name);
+    assert_true(bytes_equal(is_first ? stale.term : bytes_text(""), bytes_text(term)));
     law_done(&law);
 }
 
