@@ -13,7 +13,7 @@ def hold(story: Story, name: str, title: str) -> tuple[Election, list[str]]:
     election = Election(story, name)
     story.step(f"{title}: roll, key ceremony and six ballots; see {election.folder}/letters.pdf")
     election.create(story.files / "projects.csv", f"--title={title}", "--budget=100000 EUR",
-                    "--max=3", "--meeting", "--strict")
+                    "--max=3", "--meeting")
     codes = election.enrol(VOTERS, f"--pdf={election.folder}/letters.pdf", f"--url={story.url()}",
                            "--lang=fr", "--from=Ville de Saint-Lac")
     election.follow("keys")

@@ -99,29 +99,25 @@ static err check_usage(struct election *e)
     return err_ok();
 }
 
-/* ---- warnings; each returns how many it has printed ---- */
-
-static size_t warn_of_costs(struct election *e, const json_t *args)
+static err check_costs(struct election *e, const json_t *args)
 {
     const json_t *options = json_object_get(args, "options");
-    size_t warnings = 0;
     JSON_EACH (option, options) {
         if (row_integer(option, "cost") > row_integer(args, "budget")) {
-            report_warning("'%s' costs more than the whole budget, so it cannot win",
-                           plain_text(&e->arena, row_string(option, "name")));
-            warnings++;
+            return err_fail(e->why, ERR_INVALID,
+                            "'%s' costs more than the whole budget, so it cannot win; correct its "
+                            "cost or --budget, or delete its row",
+                            plain_text(&e->arena, row_string(option, "name")));
         }
     }
-    return warnings;
+    return err_ok();
 }
 
 /* A clerk may not list the keys of other institutions' parties, but she may ask whether a name is
  * in use. One that is not, and has no role in the contract, is certainly not registered. */
-static size_t warn_of_parties(struct election *e, const char *role,
-                              const struct option_values *given)
+static err check_parties(struct election *e, const char *role, const struct option_values *given)
 {
     struct session *s = e->s;
-    size_t warnings = 0;
     for (size_t i = 0; i < given->count; i++) {
         struct bytes name = bytes_text(given->items[i]);
         const struct check_names_request q = {bytes_text(e->contract), bytes_text("create"), &name,
@@ -132,29 +128,16 @@ static size_t warn_of_parties(struct election *e, const char *role,
             continue;
         }
         check_names_request_encode(&q, &s->request);
-        if (failed(session_ask(s, METHOD_CHECK_NAMES, &answer)) ||
-            failed(check_names_reply_decode(answer, &s->arena, &reply, e->why))) {
-            report_warning("cannot check whether each %s is registered: %s", role, e->why->text);
-            return warnings + 1;
-        }
+        TRY(session_ask(s, METHOD_CHECK_NAMES, &answer));
+        TRY(check_names_reply_decode(answer, &s->arena, &reply, e->why));
         if (reply->taken_count == 0) {
-            report_warning("the %s %s is not a registered party; check the spelling, or have "
-                           "its institution register it",
-                           role, given->items[i]);
-            warnings++;
+            return err_fail(e->why, ERR_INVALID,
+                            "the %s %s is not a registered party; check the spelling, or have its "
+                            "institution register it",
+                            role, given->items[i]);
         }
     }
-    return warnings;
-}
-
-static err check_warnings(struct election *e, const json_t *args)
-{
-    size_t warnings = warn_of_costs(e, args);
-    warnings += warn_of_parties(e, "trustee", &e->settings->trustees);
-    warnings += warn_of_parties(e, "box", &e->settings->boxes);
-    return warnings > 0 && e->settings->strict
-               ? err_fail(e->why, ERR_INVALID, "no election was created, because of --strict")
-               : err_ok();
+    return err_ok();
 }
 
 err clerk_create(struct election *e)
@@ -179,7 +162,9 @@ err clerk_create(struct election *e)
     if (json_object_get(args, "full_names") != NULL) {
         TRY(election_require_version_2(e, "names of more than 200 bytes"));
     }
-    TRY(check_warnings(e, args));
+    TRY(check_costs(e, args));
+    TRY(check_parties(e, "trustee", &settings->trustees));
+    TRY(check_parties(e, "box", &settings->boxes));
     ballot_code_fill(uuid);
     json_object_update_new(
         args, json_pack("{ss ss ss sb sI so so}", "uuid", uuid, "title", settings->title, "rule",

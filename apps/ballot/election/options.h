@@ -8,7 +8,6 @@ struct election_options {
     const char *file; /* the ballot's options, the voters, the ballots, the archive or a request */
     const char *as, *node;
     bool json;
-    bool strict; /* a warning stops the command before it records anything */
 
     /* Clerk. */
     const char *title, *budget, *rule, *decimal, *opens, *closes;

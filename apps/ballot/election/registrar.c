@@ -35,22 +35,19 @@ static const char *voter_at(const struct registrar *r, size_t index)
     return ballot_is_voter(p) ? p->cells[PEOPLE_PARTY] : NULL;
 }
 
-/* The roll cannot be changed later, so all doubts are reported before it is recorded. */
+/* The roll cannot be changed later, so every doubt refuses it. */
 static err read_voters(struct registrar *r)
 {
     struct election *e = r->e;
     struct findings findings = {0};
     const int64_t opens_s =
         zone_local(contract_zone(e->law.programs[0]), election_time(e->row, "opens"));
-    const bool has_doubles = ballot_voters_read(e->settings->file, e->contract,
-                                                (int32_t)(opens_s / DAY_S), &r->people, &findings);
+    ballot_voters_read(e->settings->file, e->contract, (int32_t)(opens_s / DAY_S), &r->people,
+                       &findings);
     if (!findings_report(&findings)) {
         return err_fail(
             e->why, ERR_INVALID,
             "nothing was recorded; a roll has a member number, name and address per row");
-    }
-    if (has_doubles && e->settings->strict) {
-        return err_fail(e->why, ERR_INVALID, "nothing was recorded, because of --strict");
     }
     return err_ok();
 }
@@ -78,8 +75,8 @@ static err make_codes(struct registrar *r, const char *path)
                         (long long)voters);
     }
     if (voters * row_integer(e->row, "options") > LARGE_ELECTION) {
-        report_warning("voters times options exceeds 500,000, so ballots may take "
-                       "over 300 MB on each node; consider one election per district");
+        report_note("voters times options exceeds 500,000, so ballots may take "
+                    "over 300 MB on each node; consider one election per district");
     }
     json_t *file = json_pack("{ss sO}", "uuid", row_string(e->row, "uuid"), "codes", codes);
     return keyfile_write_secret(path, bytes_text(election_dump(e, election_own(e, file))), e->why);

@@ -33,12 +33,12 @@ static void put_folded(struct buf *key, const char *cell)
     free(folded);
 }
 
-/* Only a notice, because relatives can share name and address. Returns whether there was one. */
-static bool find_doubles(const struct people *people, struct findings *f)
+/* A member has a row for each meter. Relatives who share name and address need distinct names, or
+ * they could not tell their letters apart either. */
+static void find_doubles(const struct people *people, struct findings *f)
 {
     struct map seen;
     SCOPED(buf) key = buf_empty(KEY_BYTES_MAX);
-    bool found = false;
     map_init(&seen, 0, 0);
     for (size_t i = 0; i < people->count; i++) {
         struct person *p = &people->list[i];
@@ -46,24 +46,21 @@ static bool find_doubles(const struct people *people, struct findings *f)
             continue;
         }
         if (p->repeated_at > 0) {
-            find_warning(f, &(struct place){.file = p->at.file, .line = p->repeated_at},
-                         bytes_text(p->cells[PEOPLE_NAME]),
-                         "this member number is listed twice, and gets one code");
-            found = true;
+            find_note(f, &(struct place){.file = p->at.file, .line = p->repeated_at},
+                      bytes_text(p->cells[PEOPLE_NAME]),
+                      "this member number is listed twice, and gets one code");
         }
         buf_clear(&key);
         for (enum people_column c = PEOPLE_NAME; c <= PEOPLE_CITY; c++) {
             put_folded(&key, p->cells[c]);
         }
         if (p->cells[PEOPLE_NAME][0] != '\0' && map_put(&seen, buf_bytes(&key), p) != NULL) {
-            find_warning(f, &p->at, bytes_text(p->cells[PEOPLE_NAME]),
-                         "an earlier voter has this name and address; if both are one person, she "
-                         "gets two codes");
-            found = true;
+            find_fault(f, &p->at, bytes_text(p->cells[PEOPLE_NAME]),
+                       "an earlier voter has this name and address; delete one row, or tell two "
+                       "people apart in their names");
         }
     }
     map_done(&seen);
-    return found;
 }
 
 /* A row with only a number would make a code that belongs to nobody. A list without any names is
@@ -78,8 +75,8 @@ static void find_nameless(const struct people *people, struct findings *f)
     for (size_t i = 0; has_names && i < people->count; i++) {
         const struct person *p = &people->list[i];
         if (ballot_is_voter(p) && p->cells[PEOPLE_NAME][0] == '\0') {
-            find_warning(f, &p->at, bytes_text(p->cells[PEOPLE_PARTY]),
-                         "this voter has no name, and still gets a code");
+            find_fault(f, &p->at, bytes_text(p->cells[PEOPLE_PARTY]),
+                       "this voter has no name; enter it, or delete the row");
         }
     }
 }
@@ -116,8 +113,8 @@ static struct last_days last_days_of(const struct list *l, int32_t opening_day)
     return (struct last_days){l, column, notation.dates, opening_day};
 }
 
-/* A member list keeps the rows of former members. Only a notice, because the statutes say who may
- * vote. A member stays while any of her rows does. */
+/* A member list keeps the rows of former members. The statutes say whether they vote, so the
+ * registrar must decide. A member stays while any of her rows does. */
 static void find_former_members(const struct people *people, const struct people_table *t,
                                 int32_t opening_day, struct findings *f)
 {
@@ -140,23 +137,25 @@ static void find_former_members(const struct people *people, const struct people
         }
         const struct bytes name = bytes_text(p->cells[PEOPLE_NAME]);
         if (membership_of(&days, row) == MEMBERSHIP_ENDED) {
-            find_warning(f, LIST_AT(&t->list, row), name,
-                         "this member's last day is before the vote, and she still gets a code");
+            find_fault(f, LIST_AT(&t->list, row), name,
+                       "this member's last day is before the vote; delete her row, or empty the "
+                       "cell if she may vote");
         } else {
-            find_warning(f, LIST_AT(&t->list, row), name,
-                         "this member's last day is not a clear date, and she gets a code");
+            find_fault(
+                f, LIST_AT(&t->list, row), name,
+                "this member's last day is not a clear date; write YYYY-MM-DD, or empty the cell");
         }
     }
     map_done(&staying);
 }
 
-bool ballot_voters_read(const char *path, const char *contract, int32_t opening_day,
+void ballot_voters_read(const char *path, const char *contract, int32_t opening_day,
                         struct people *ret, struct findings *f)
 {
     struct people_table table;
     people_read_table(path, contract, ret, &table, f);
     contacts_check(ret, f);
-    const bool has_doubles = find_doubles(ret, f);
+    find_doubles(ret, f);
     find_nameless(ret, f);
     if (table.parties != NULL) {
         list_check_not_cut_off(&table.list);
@@ -164,5 +163,4 @@ bool ballot_voters_read(const char *path, const char *contract, int32_t opening_
     }
     list_done(&table.list);
     free((void *)table.parties);
-    return has_doubles;
 }

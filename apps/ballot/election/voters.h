@@ -7,9 +7,9 @@
 /* False for a row that stands for a role, such as the organiser. */
 bool ballot_is_voter(const struct person *p);
 
-/* As people_read, with a notice for each row that perhaps should get no code. Returns true if a
- * voter may be listed twice. `opening_day` is the first day of the vote. */
-bool ballot_voters_read(const char *path, const char *contract, int32_t opening_day,
+/* As people_read, with a fault for each row that perhaps should get no code.
+ * `opening_day` is the first day of the vote. */
+void ballot_voters_read(const char *path, const char *contract, int32_t opening_day,
                         struct people *ret, struct findings *f);
 
 #endif

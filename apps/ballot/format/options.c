@@ -61,9 +61,9 @@ static void check_header(struct reader *r)
             c++;
         }
         if (c == COLUMNS && text.size > 0) {
-            find_warning(f, LIST_AT(&r->list, header), bytes_text(""),
-                         "the column '%.*s' is not on the ballot", (int)text.size,
-                         (const char *)text.data);
+            find_note(f, LIST_AT(&r->list, header), bytes_text(""),
+                      "the column '%.*s' is not on the ballot", (int)text.size,
+                      (const char *)text.data);
         } else if (c < COLUMNS && r->columns[c] != i) {
             find_fault(f, LIST_AT(&r->list, header), text,
                        "another column means the same; rename the one that is not meant");

@@ -99,9 +99,11 @@ def doubtful_rolls(e):
                         ("cut off", "2,Al R"),
                         ("the list has 2", "2,Al Roy,2 Quai,9999-12-31\n"),
                         ("the list has 1", "supplier,,,2019-12-31\n")):
-        refused(words, f"member number,name,street,last day\n1,Zoë Roy,1 Quai,\n{rows}", "--strict")
+        refused(words, f"member number,name,street,last day\n1,Zoë Roy,1 Quai,\n{rows}")
     refused("last day is before the vote", "Mitgliedsnummer;Name;Austritt\n1;Al;01.02.2019\n")
-    refused("the list has 2", "member number\n1\n2\n", "--strict")
+    refused("the list has 2", "member number\n1\n2\n")
+    enough = "member number,name,street\n" + "".join(f"{n},Al {n},Quai\n" for n in range(1, 8))
+    refused("nothing was recorded", f"{enough}8,Al 1,Quai\n")
     # She has given up only one of her two meters.
     refused("gets one code\nconcordat: parks needs",
             "member number,name,meter,last day\n1,Al,7,2019-12-31\n1,Al,8,\n")
@@ -109,7 +111,7 @@ def doubtful_rolls(e):
 
 def set_up(story):
     e = Election(story, "parks")
-    usual = "--title=Parks", "--budget=3000 CHF", "--min=1", "--max=2", "--meeting", "--strict"
+    usual = "--title=Parks", "--budget=3000 CHF", "--min=1", "--max=2", "--meeting"
     for words, sheet in {
             "decimals or thousands": "name,cost\nA,1.200\nB,900",
             "such as 1200 CHF": "name,cost\nA,12 EUR\nB,9",
@@ -132,7 +134,7 @@ def set_up(story):
     with mock.patch.dict(os.environ, BELENIOS_TOOL=str(story.folder / "absent")):
         fails("apt install belenios-tool", e.trustee, "keygen", "ville")
         fails("needs 5 to", e.enrol, 4)
-        e.codes = e.enrol(8, "--strict")
+        e.codes = e.enrol(8)
     letter = e.folder / "again.html"
     assert e.enrol(8, f"--html={letter}", "--url=https://example.org/", "--to=02") == e.codes
     assert [code for code in e.codes if code in letter.read_text()] == [e.codes[1]]
