@@ -13,6 +13,7 @@
 #include "cli/common/policy_level.h"
 #include "cli/common/source_map.h"
 #include "cli/governance/optional_contracts.h"
+#include "cli/template/accounts.h"
 #include "cli/template/review.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
@@ -126,7 +127,7 @@ static err read_settings(const char *path, struct template_input *in, struct err
             return err_wrapf(reterr, e, "%s", path);
         }
     }
-    return err_ok();
+    return template_check_accounts(&in->settings, reterr);
 }
 
 /* Compiles and tests a template. template_open reports lines of the expanded text, so errors in a

@@ -2,6 +2,7 @@ template_dep = declare_dependency(
   link_with: static_library(
     'template',
     files(
+      'accounts.c',
       'build.c', 'carry_over.c', 'conditions.c', 'exact.c',
       'header.c', 'optional.c', 'provenance.c', 'render.c', 'restore.c',
       'review.c', 'settings.c', 'settings_reader.c',

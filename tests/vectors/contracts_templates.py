@@ -192,6 +192,8 @@ def violations(template, terms, *more, **settings):
 
 
 def conditions():
+    mistyped = {"iban": "FR2300000000000000000000099"}
+    refused("check digits", "local", {"name": "a", "terms": mistyped})
     for term, value in (("energy_price", "14 EUR/kWh"), ("energy_price", "-0.14 EUR/kWh"),
                         ("vat", "200 pct"), ("payment_days", "-30")):
         assert violations("community", {term: value}) == [f"{term}: {value}"]

@@ -80,6 +80,9 @@ void list_check_people(const struct people *people, bool signs, struct findings 
     }
     contacts_check(people, f);
     contacts_check_numbers(people, f);
+    if (signs) {
+        contacts_check_creditors(people, f);
+    }
 }
 
 json_t *list_people_json(const struct people *people, size_t most)

@@ -1,5 +1,6 @@
 #include "apps/common/people/contacts.h"
 
+#include "apps/formats/bank/sepa.h"
 #include "apps/formats/list/values.h"
 #include "apps/formats/table/words.h"
 
@@ -92,4 +93,16 @@ struct contact contacts_find(const struct people *p, const char *party, struct a
                               .lost_number = lost_number};
     contact.has_language = contacts_language(c[PEOPLE_LANGUAGE], &contact.language);
     return contact;
+}
+
+void contacts_check_creditors(const struct people *p, struct findings *f)
+{
+    for (const struct person *one = p->list; one < p->list + p->count; one++) {
+        char compact[SEPA_ID_SIZE];
+        const char *given = one->cells[PEOPLE_CREDITOR];
+        const char *problem = given[0] == '\0' ? NULL : sepa_creditor(given, compact);
+        if (problem != NULL) {
+            find_fault(f, &one->at, bytes_text(given), "%s", problem);
+        }
+    }
 }

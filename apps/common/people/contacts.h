@@ -14,6 +14,9 @@ void contacts_check(const struct people *p, struct findings *f);
 /* Warns of the identifiers that a spreadsheet has rounded. contacts_find leaves them out. */
 void contacts_check_numbers(const struct people *p, struct findings *f);
 
+/* Adds an error for each creditor identifier with a wrong form or wrong check digits. */
+void contacts_check_creditors(const struct people *p, struct findings *f);
+
 /* Refers to the list, which may be all zero, and the arena. An unlisted party has no details. */
 struct contact contacts_find(const struct people *p, const char *party, struct arena *a);
 
