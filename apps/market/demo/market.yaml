@@ -8,5 +8,4 @@ terms:
   highest: 0.22 EUR/kWh
   ration: pro_rata
   self_trade: net
-  sellers_paid: after_metering
   reading_days: 45

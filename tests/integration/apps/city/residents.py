@@ -88,9 +88,9 @@ def sensors(trigger):
 
 def payments(market):
     market.submit(MARKET, "admit", who="bob")
-    for _ in range(2):
-        market.submit(MARKET, "pay_in", who="bob", amount="10 EUR")
-    check("20.00" in market.balance("bob", "wallet"), "pay_in needs no reference")
+    for ref in "first", "second":
+        market.submit(MARKET, "pay_in", who="bob", amount="10 EUR", ref=ref)
+    check("20.00" in market.balance("bob", "wallet"), "two references are two payments")
 
 
 def corrected_feed_in(market):
