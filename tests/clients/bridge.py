@@ -35,7 +35,7 @@ inputs:
       id: {{topic_level: 2, prefix: bike.}}
       seq: f_cnt
       t: at
-      value: {{field: data.lanes.0, zero_below: 5}}
+      value: data.lanes.0
 webhooks:
   - name: buses
     url: http://{host}:{receiver}/orders
@@ -130,14 +130,18 @@ def found(bench):
 def disorder(town):
     bad = [b"", b"\xff\x00", b'{"f_cnt": 1}', b"[" * 60000, b" " * 70000 + b"{}"]
     town.broker.publish([("town/p0/up", payload) for payload in bad] + town.messages("unknown", [1])
-                        + town.messages("p0", [1], late=86400) + town.messages("other")
+                        + town.messages("p0", [1], late=-86400) + town.messages("other")
                         + town.messages("p0", [1, 1, 3, 2, 2, 5, 4, 1, 7, 6, 8, 5]))
     town.delivered("p0", "duplicated and swapped messages trigger")
     town.recorded("p0", 8)
+    sent = town.bench.lines("ledger", "watch", "--contract", CONTRACT, "--action", "count",
+                            profile=town.bench.role(CITY))
+    values = {one["args"]["value"] for one in sent if one.get("args")}
+    check(0 in values and COUNTS[0] not in values, "no request has a count below `least`")
     log = town.bridge.log()
     check(log.count("malformed message on 'town/p0/up'") == len(bad) and "field at: missing" in log,
           "each malformed message is reported")
-    check("not on time" in log and "not the gateway" in log, "so is each rejected one")
+    check("has not come yet" in log and "not the gateway" in log, "so is each rejected one")
     check("buses has no cursor" in log and "set mqtt.client_id" in log,
           "a start without state says what a lost state would have missed")
     town.broker.publish(town.messages("p1", [1, 2, 3, 5, 6]))

@@ -9,7 +9,7 @@ inputs:
       id: {topic_level: 2, prefix: capteur.}
       seq: trame
       t: heure
-      value: {field: mesure.passages, zero_below: 5}
+      value: mesure.passages
 webhooks:
   - name: navettes
     url: http://127.0.0.1:8080/orders

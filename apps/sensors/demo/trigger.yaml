@@ -7,4 +7,4 @@ terms:
   high: 80       # three of the last four readings at or above it order an action
   low: 50        # at or below it, the episode ends
   fee: 150 EUR   # of one action
-  behind: 21600  # seconds by which a reading may be late: the longest outage without loss
+  behind: 21600  # the demo sends the last hours at once; a later reading orders nothing

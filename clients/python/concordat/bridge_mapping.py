@@ -3,7 +3,7 @@ from __future__ import annotations
 
 import json
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, tzinfo
 from decimal import ROUND_HALF_UP, Context, Decimal
 from typing import Any
@@ -167,12 +167,21 @@ def convert(value: object, source: Source, kind: int, path: str) -> object:
     return value
 
 
+def least_count(schema: Schema) -> int:
+    """The term `least` of the template `trigger`, or 0. Its highest value counts, because a
+    request keeps what it was sent with."""
+    return max((int(value.json) for term in schema.reply.terms for value in term.values
+                if term.name == "least" and term.type.kind == INT), default=0)
+
+
 def to_arguments(input_: Input, schema: Schema, topic: str, payload: bytes) -> dict[str, object]:
     """Raises BadArgument if the message is malformed."""
     message, args = parse(payload), {}
     for arg in schema.find("event", input_.event).arguments:
         if not (source := input_.args.get(arg.name)):
             continue
+        if (input_.event, arg.name) == ("count", "value"):
+            source = replace(source, zero_below=max(source.zero_below, least_count(schema)))
         path = f"field {source.field}" if source.field else f"args.{arg.name}"
         if source.topic_level:
             value = look_up(topic.split("/"), str(source.topic_level - 1))
