@@ -137,13 +137,13 @@ class Office:
         return int(self.run("account", "show", f"{CONTRACT}/{account}")["quanta"])
 
     def assess(self) -> None:
+        self.run("directory", "store", CONTRACT, self.folder / "people.csv")
         self.measure("import the workbook", "request", "import", CONTRACT,
                      self.folder / "roll.xlsx", "--event=assess", "--column=base=Taxable value",
                      "--arg=kind=land", f"--arg=base_day={self.new_year}")
         assert self.balance(f"revenue[land,{self.new_year.year}]") == self.total, "wrong revenue"
 
     def notify(self) -> None:
-        self.run("directory", "store", CONTRACT, self.folder / "people.csv")
         report = self.measure(PRINTING, "letter", "write", "tax-notice", CONTRACT,
                               "--lang=en", "--pdf", self.folder / "notices.pdf")
         files = report["files"]

@@ -14,10 +14,6 @@
 enum { PREVIEW_ROWS = 10, SEARCHED_EVENTS_MAX = 10 };
 
 static const struct option OPTIONS[] = {
-    {"strict", NULL,
-     "send nothing if a party is not in the signer's stored people list,\n"
-     "or if two bills would have the same payment reference",
-     false},
     DIRECTORY_OPTION,
     LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},

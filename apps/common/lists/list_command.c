@@ -15,18 +15,6 @@ int list_command_open(const struct given *g, struct list_command *ret)
     return session_open(g, &ret->session);
 }
 
-static err check_typos(struct list_command *c)
-{
-    const struct given *g = c->session.given;
-    const bool strict = given_has(g, "strict");
-    size_t count = 0;
-    TRY(list_import_find_doubts(&c->import, given_value(g, "directory"), strict, &count));
-    return strict && count > 0
-               ? err_fail(&c->session.why, ERR_INVALID,
-                          "nothing was sent; correct those rows or your people list")
-               : err_ok();
-}
-
 err list_command_send(struct list_command *c)
 {
     const struct given *g = c->session.given;
@@ -44,7 +32,10 @@ err list_command_send(struct list_command *c)
         TRY(list_import_check_names(m));
     }
     if (c->checks_typos) {
-        TRY(check_typos(c));
+        TRY(list_import_find_doubts(m, given_value(g, "directory")));
+        if (m->findings.fault_count > 0) {
+            return err_ok();
+        }
     }
     c->code = EXIT_REFUSED;
     if (json_array_size(m->taken) > 0) {

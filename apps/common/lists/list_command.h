@@ -31,7 +31,7 @@ struct list_command {
     struct session session;
     struct law law;
     struct list_import import;
-    bool checks_typos; /* see list_import_find_doubts; the command has --strict and --directory */
+    bool checks_typos; /* see list_import_find_doubts; the command has --directory */
     int code;          /* the exit code; EXIT_USAGE until list_command_send */
 };
 

@@ -42,7 +42,8 @@ static bool read_people(struct list_import *m, const char *directory, struct peo
     return found;
 }
 
-static void check_listed(struct list_import *m, const struct people *people, size_t *doubts)
+/* A list need not have every party of any event: a sensor, for one, is no person. */
+static void note_unlisted(struct list_import *m, const struct people *people)
 {
     json_auto_t *parties = list_import_new_parties(m);
     struct name_list unlisted = {0};
@@ -58,11 +59,21 @@ static void check_listed(struct list_import *m, const struct people *people, siz
         }
     }
     if (unlisted.count > 0) {
-        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
-                     "not in your people list, and perhaps mistyped: %s",
-                     name_list_text(&unlisted, &m->arena));
+        find_note(&m->findings, NULL, bytes_of(NULL, 0), "not in your people list: %s",
+                  name_list_text(&unlisted, &m->arena));
     }
-    *doubts += unlisted.count;
+}
+
+static void check_payers(struct list_import *m, const struct people *people)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        const char *payer = json_get_text_or_null(row->args, "payer");
+        if (!row->there && payer != NULL && people_find(people, payer) == NULL) {
+            find_fault(&m->findings, &row->at, bytes_text(payer),
+                       "this payer is not in the people list; correct her name, or add her to the "
+                       "list first");
+        }
+    }
 }
 
 /* ---- payment references ---- */
@@ -70,7 +81,6 @@ static void check_listed(struct list_import *m, const struct people *people, siz
 struct references {
     struct list_import *import;
     struct map rows; /* the new ones, by reference */
-    size_t *doubts;
 };
 
 static const char *id_of(const struct import_row *row)
@@ -85,10 +95,9 @@ static void compare_ids(struct references *r, const struct import_row *row, cons
     if (row != NULL && strcmp(id_of(row), other) != 0) {
         struct list_import *m = r->import;
         const char *both = arena_printf(&m->arena, "%s, %s", id_of(row), other);
-        find_warning(&m->findings, &row->at, bytes_text(both),
-                     "these bills would have the same payment reference, so that their payments "
-                     "are not booked automatically; choose another id");
-        ++*r->doubts;
+        find_fault(&m->findings, &row->at, bytes_text(both),
+                   "these bills would have the same payment reference, so that their payments "
+                   "are not booked automatically; choose another id");
     }
 }
 
@@ -109,9 +118,9 @@ static bool issues_bills(const struct list_import *m)
             bytes_equal(m->event, bytes_text("supplement")));
 }
 
-static err check_references(struct list_import *m, size_t *doubts)
+static err check_references(struct list_import *m)
 {
-    struct references r = {.import = m, .doubts = doubts};
+    struct references r = {.import = m};
     char reference[SEPA_ID_SIZE];
     map_init(&r.rows, 0, 0);
     for (struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
@@ -127,23 +136,29 @@ static err check_references(struct list_import *m, size_t *doubts)
     return e;
 }
 
-err list_import_find_doubts(struct list_import *m, const char *directory, bool needs_list,
-                            size_t *ret)
+static err check_parties(struct list_import *m, const char *directory)
 {
-    *ret = 0;
-    if (!m->admits && takes_party(m)) {
-        struct people people = {0};
-        const bool found = read_people(m, directory, &people);
-        if (found) {
-            check_listed(m, &people, ret);
-        }
-        people_done(&people);
-        if (!found && needs_list) {
-            return err_fail(&m->session->why, ERR_INVALID,
-                            "--strict compares the parties with the signer's people list; store "
-                            "it first, with `concordat directory store %s FILE`",
-                            m->law->name);
-        }
+    struct people people = {0};
+    const bool found = read_people(m, directory, &people);
+    if (found && issues_bills(m)) {
+        check_payers(m, &people);
+    } else if (found) {
+        note_unlisted(m, &people);
     }
-    return issues_bills(m) ? check_references(m, ret) : err_ok();
+    people_done(&people);
+    if (!found && issues_bills(m)) {
+        return err_fail(&m->session->why, ERR_INVALID,
+                        "a roll's payers must be in your people list; store it first, with "
+                        "`concordat directory store %s FILE`",
+                        m->law->name);
+    }
+    return err_ok();
+}
+
+err list_import_find_doubts(struct list_import *m, const char *directory)
+{
+    if (!m->admits && takes_party(m)) {
+        TRY(check_parties(m, directory));
+    }
+    return issues_bills(m) ? check_references(m) : err_ok();
 }

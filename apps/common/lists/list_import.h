@@ -124,12 +124,11 @@ err list_import_check_parties(struct list_import *m, json_t *parties) ERR_MUST_U
 /* A new object with each party of a row to be sent, and its first line. */
 json_t *list_import_new_parties(const struct list_import *m);
 
-/* Reports and counts the new rows' parties that the signer's stored people list lacks, and the
- * bills whose payment reference is taken. `directory` may be NULL. Fails with INVALID if
- * `needs_list` is set and the signer has no list, or with TIMEOUT. Call it after
+/* For a roll of tax bills, finds a fault in each new row whose payer the stored people list lacks,
+ * or whose payment reference is taken. For other events, notes the parties that the list lacks.
+ * `directory` may be NULL. Fails with INVALID if a roll has no list, or with TIMEOUT. Call it after
  * list_import_find_recorded. */
-err list_import_find_doubts(struct list_import *m, const char *directory, bool needs_list,
-                            size_t *ret) ERR_MUST_USE;
+err list_import_find_doubts(struct list_import *m, const char *directory) ERR_MUST_USE;
 
 /* Evaluates the new rows at a node without recording them. */
 err list_import_simulate(struct list_import *m) ERR_MUST_USE;

@@ -81,6 +81,9 @@ def tax_roll(bench):
     roll = "Roll, 2026\nID;Payer;Owner;Value (€)\nA1;Ann;A. Roy;250.000\nA2;bob;B. Roy;1.200,50\n"
     check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
     options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
+    check("store it first" in assess(roll, *options, code=2)["stderr"], "a roll needs a list")
+    bench.run("directory", "store", "town.tax", write(bench, "people.csv", "party\nann\nbob\n"),
+              profile=bench.role(OFFICE))
     preview = assess(roll, *options, "--dry-run", code=1)
     check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
           and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")
