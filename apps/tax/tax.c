@@ -110,7 +110,7 @@ static void put_calculation(struct document *d, const struct tax_bill *b,
     const struct locale *locale = &d->locale;
     if (b->supplements != NULL) {
         document_text(d, STYLE_NORMAL,
-                      PHRASE_WITH(d, PHRASE_TAX_SUPPLEMENT, b->supplements, b->reason));
+                      PHRASE_WITH(d, PHRASE_TAX_SUPPLEMENT, b->supplements, b->reason->text));
     }
     document_table(d, "lr");
     if (b->base_day != NO_DAY) {
@@ -137,7 +137,7 @@ static void put_corrections(struct document *d, const struct tax_bill *b)
         const char *text =
             PHRASE_WITH(d, c->of_tax ? PHRASE_TAX_CORRECTED : PHRASE_TAX_WAIVER_CORRECTED,
                         locale_day(locale, c->day), locale_money(locale, c->before),
-                        locale_money(locale, c->after), c->reason);
+                        locale_money(locale, c->after), c->reason->text);
         document_text(d, STYLE_NORMAL, text);
         if (c->of_tax) {
             document_text(d, STYLE_NORMAL,
@@ -213,7 +213,7 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
     if (b->answered != NO_DAY) {
         text = PHRASE_WITH(d, b->upheld ? PHRASE_TAX_UPHELD : PHRASE_TAX_REJECTED,
                            locale_day(locale, b->objected), locale_day(locale, b->answered),
-                           b->answer);
+                           b->answer->text);
     } else if (b->objected != NO_DAY) {
         text = PHRASE_WITH(d, PHRASE_TAX_OBJECTED, locale_day(locale, b->objected));
     } else if (b->object_by >= today) {
@@ -321,25 +321,27 @@ static err copy_reminders(struct letters *l, const struct tax_bill *b)
 }
 
 /* A typing error would be on every letter, and only show in the missing QR code. */
-static void check_account(struct letters *l)
+static err check_account(struct letters *l)
 {
     const char *given = contacts_find(&l->issuing.list.people, l->issuing.issuer, &l->arena).iban;
     char iban[SEPA_ID_SIZE];
     if (given != NULL && given[0] != '\0' && iban_parse(given, iban) != NULL) {
-        report_warning("payment instructions need a valid IBAN in the column 'iban': %s",
-                       l->issuing.issuer);
+        return err_fail(&l->session.why, ERR_INVALID,
+                        "payment instructions need a valid IBAN in the column 'iban': %s",
+                        l->issuing.issuer);
     }
+    return err_ok();
 }
 
 static err write_notices(struct letters *l)
 {
-    check_account(l);
+    TRY(check_account(l));
     return tax_roll_each(l, false, write_notice);
 }
 
 static err write_reminders(struct letters *l)
 {
-    check_account(l);
+    TRY(check_account(l));
     return tax_roll_each(l, true, l->issuing.request.originals ? copy_reminders : write_reminder);
 }
 

@@ -18,6 +18,7 @@ struct roll {
     int32_t since;
     struct tax_bill *first, **end;
     struct map by_id;
+    struct tax_texts texts;
     struct tax_bill *supplements; /* of the bill whose corrections are being read */
 };
 
@@ -42,6 +43,18 @@ static err parse_selection(struct roll *r)
 static const char *text_of(struct roll *r, struct table_row *row, const char *name)
 {
     return arena_text(&r->arena, bytes_text(field_text(row, name)));
+}
+
+static const char *text_or_empty(struct table_row *row, const char *name)
+{
+    return field_has(row, name) ? field_text(row, name) : "";
+}
+
+static const struct tax_text *want_text(struct roll *r, struct table_row *row,
+                                        struct tax_row_key key, const char *field)
+{
+    key.id = field_text(row, "id");
+    return tax_texts_want(&r->texts, key, text_or_empty(row, "payer"), text_or_empty(row, field));
 }
 
 static int64_t money_or_zero(struct table_row *row, const char *name)
@@ -88,7 +101,7 @@ static void take_assessment(void *ctx, struct table_row *row)
     b->object_by = field_day(row, "object_by");
     if (field_has(row, "of")) {
         b->supplements = text_of(ctx, row, "of");
-        b->reason = text_of(ctx, row, "reason");
+        b->reason = want_text(ctx, row, (struct tax_row_key){.table = "assessment"}, "reason");
     }
     if (!field_has(row, "base_day")) {
         return;
@@ -126,17 +139,19 @@ static void take_objection(void *ctx, struct table_row *row)
     b->objected = field_day(row, "filed");
     if (field_has(row, "answered")) {
         b->answered = field_day(row, "answered");
-        b->answer = text_of(ctx, row, "answer");
+        b->answer = want_text(ctx, row, (struct tax_row_key){.table = "objection"}, "answer");
         b->upheld = strcmp(field_text(row, "state"), "upheld") == 0;
     }
 }
 
 static struct tax_correction *correction_of(struct roll *r, struct table_row *row, bool of_tax)
 {
+    const struct tax_row_key key = {
+        .table = "correction", .what = field_text(row, "what"), .no = field_int(row, "no")};
     struct tax_correction *c = arena_new(&r->arena, 1, sizeof *c);
     *c = (struct tax_correction){.of_tax = of_tax,
                                  .day = field_day(row, "day"),
-                                 .reason = text_of(r, row, "reason"),
+                                 .reason = want_text(r, row, key, "reason"),
                                  .before = field_money(row, "before"),
                                  .after = field_money(row, "after")};
     if (of_tax) {
@@ -159,12 +174,21 @@ static void append_correction(struct roll *r, struct tax_bill *b, const struct t
     **end = *c;
 }
 
+static bool is_of_interest(const struct roll *r, const char *payer)
+{
+    return r->id != NULL ? strcmp(payer, r->first->debt.payer) == 0
+                         : letters_wanted(r->letters, payer);
+}
+
 /* The rows of a bill arrive together and in order, so its supplements so far are known. */
 static void take_correction(void *ctx, struct table_row *row)
 {
     struct roll *r = ctx;
     const bool of_tax = strcmp(field_text(row, "what"), "tax") == 0;
     if (!of_tax && strcmp(field_text(row, "what"), "waiver") != 0) {
+        return;
+    }
+    if (field_has(row, "payer") && !is_of_interest(r, field_text(row, "payer"))) {
         return;
     }
     const struct tax_correction *c = correction_of(r, row, of_tax);
@@ -255,7 +279,7 @@ static err read_tables(struct roll *r)
         return err_fail(&l->session.why, ERR_NOT_FOUND,
                         "%s has no bill '%s' that this profile may read", l->contract, r->id);
     }
-    return err_ok();
+    return tax_texts_read(&r->texts, &l->session, l->contract);
 }
 
 static bool is_selected(const struct roll *r, const struct tax_bill *b, bool reminded)
@@ -348,7 +372,9 @@ err tax_roll_each(struct letters *l, bool reminded,
     r.end = &r.first;
     arena_init(&r.arena, ROLL_BYTES_MAX);
     map_init(&r.by_id, 0, 0);
+    tax_texts_init(&r.texts, &r.arena);
     const err e = write_all(&r, reminded, write);
+    tax_texts_done(&r.texts);
     map_done(&r.by_id);
     arena_done(&r.arena);
     return e;

@@ -4,13 +4,14 @@
 #define APPS_TAX_TAX_ROLL_H
 
 #include "apps/common/letters/letters.h"
+#include "apps/tax/tax_texts.h"
 
 /* A correction of the tax, with its supplements, or else of a waiver. */
 struct tax_correction {
     struct tax_correction *next;
     bool of_tax;
     int32_t day;
-    const char *reason;
+    const struct tax_text *reason;
     int64_t before, after;
     int64_t base, allowance, rate, relief; /* only with of_tax */
     const char *supplement;                /* the bill of an increase, or NULL */
@@ -28,12 +29,13 @@ struct tax_bill {
     int32_t issued, object_by, base_day;
     int64_t base, allowance, rate; /* only with base_day */
     const char *object;
-    const char *supplements, *reason;
+    const char *supplements;
+    const struct tax_text *reason;
     struct tax_correction *corrections;  /* for a supplement, those of its bill since its issue */
     struct tax_bill *earlier_supplement; /* that a correction of the same bill issued */
     int32_t objected, answered;
     bool upheld;
-    const char *answer;
+    const struct tax_text *answer;
 };
 
 /* Calls `write` for each bill of l->selection, ordered by number as `letter list-waiting` does:

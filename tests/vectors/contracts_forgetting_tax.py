@@ -70,13 +70,15 @@ class Taxes(Story):
         bill, amount = draw.choice(bills), f"{draw.choice([8, 20, 100, 150])} EUR"
         decision = {"id": bill, "reason": self.new("r")}
         earlier = sum(key[:2] == (bill, "tax") for key in self.swept.rows("correction"))
+        decided = [row["what"] for key, row in self.swept.rows("decision").items()
+                   if key[0] == bill]
         payments = [key[1] for key in self.hers("payment", who) if key[0] == bills[-1]]
         yield who, *draw.choice([
-            ("relieve", {**decision, "amount": "8 EUR"}),
+            ("relieve", {**decision, "amount": "8 EUR", "no": decided.count("relief") + 1}),
             ("correct_bill", {**decision, "no": earlier + 1, "supplement": self.new(f"{who}."),
                               "base": f"{draw.choice([0, 900, 2000])} EUR"}),
             ("supplement", {"id": self.new(f"{who}."), "of": bill, "amount": amount,
-                            "reason": self.new("r")}),
+                            "reason": self.new("r"), "no": decided.count("supplement") + 1}),
             ("object", {"id": bills[-1], "grounds": "Too high"}),
             ("pay", {"ref": self.new("p"), "id": bills[-1], "paid": amount}),
             ("bank_received", {"ref": self.new("e"), "who": bills[-1], "amount": amount,

@@ -31,8 +31,6 @@ EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                for contract, what in [("community", "520 forget_member instead of 521"),
                                       ("community", "421 correct instead of 430"),
                                       ("community", "934 adjust instead of 1374"),
-                                      ("tax", "763 bank_received instead of 778"),
-                                      ("tax", "757 bank_withdraw instead of 4096"),
                                       ("care", "679 bank_returned instead of 1069"),
                                       ("care", "680 bank_withdraw instead of 1072"),
                                       ("care", "176 confirm_split instead of 204")]}
@@ -46,6 +44,18 @@ EXCEPTIONS |= {f"0.5/{contract}.rules with the optional lines: one request holds
                                       ("care", "229 sweep_claim instead of 270"),
                                       ("care", "249 sweep_overpaid instead of 297"),
                                       ("mandates", "3343 sweep_death instead of 3424")]}
+EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds {what}"
+               for release, withdrawn, received in [("0.5", 4096, 778), ("0.6", 757, 763)]
+               for variant, own in [("", "1643 write_off instead of 1644"),
+                                    (" with the optional lines", "967 relieve instead of 968")]
+               for what in [own, "3445 assess instead of 3453",
+                            f"737 bank_withdraw instead of {withdrawn}",
+                            f"742 bank_received instead of {received}"]}
+# Without these arguments, a deposit counted twice, and a waiver covered charges that nobody saw.
+EXCEPTIONS |= {f"{release}/market.rules: events.pay_in.arguments.ref: now required"
+               for release in ("0.1", "0.3", "0.4", "0.5", "0.6")}
+EXCEPTIONS |= {f"{release}/tax.rules: events.waive.arguments.amount: now required"
+               for release in ("0.2", "0.3", "0.4", "0.5", "0.6")}
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
 # The limits of a request, and the numbers that docs/reference/contracts/README.md promises.

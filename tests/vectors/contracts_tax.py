@@ -25,13 +25,16 @@ SIGNERS = {"assess": TWO[:1], "grant_instalments": TWO[:1], "reject_objection": 
 EVENTS = [*SIGNERS, "relieve", "correct_bill", "supplement", "waive", "correct_waiver"]
 TABLES = {"instalment", "dunning", "deferred", "payment", "share", "bank_item", "bank_entry",
           "objection", "correction", "billed"}
-NEW_FIELDS = {"full_fee", "penalty_rate"}  # of `dunning`; they matter only after an upgrade
+NEW_FIELDS = {"full_fee", "penalty_rate", "debited", "payer"}
+TEXTS = {"reason", "grounds", "answer"}  # that rows no longer keep
+NUMBERED = {"relieve": "relief", "waive": "waiver", "supplement": "supplement"}
 
 
 class TaxRun(Run):
     def state(self) -> dict[Any, Any]:
         return {**{place: amount for place, amount in self.books.balances.items() if amount},
-                **{place: {name: value for name, value in row.items() if name not in NEW_FIELDS}
+                **{place: {name: value for name, value in row.items()
+                           if name not in NEW_FIELDS | TEXTS}
                    for place, row in self.books.rows.items() if place[0] in TABLES},
                 **{key: row["status"] == "paid" for key, row in self.rows("bill").items()},
                 "notices": [note for note in self.books.emitted if note[0] not in ANNOUNCEMENTS]}
@@ -81,7 +84,7 @@ def invent(draw: random.Random, old: TaxRun, today: date, n: int) -> tuple[str, 
         ("relieve", {**decision, "amount": amount, "upholds": draw.random() < 0.2}),
         ("correct_bill", {**numbered("tax"), "base": f"{draw.choice([0, 900, 2000, 4000])} EUR"}),
         ("supplement", {"id": f"s{n}", "of": bill, "amount": amount, "reason": f"r{n}"}),
-        ("waive", {**decision, "amount": "5 EUR"} if draw.random() < 0.5 else decision),
+        ("waive", {**decision, "amount": draw.choice(["5 EUR", "8 EUR"])}),
         ("correct_waiver", {**numbered("waiver"), "amount": "1 EUR"}),
         ("object", {"id": bill, "grounds": "Too high"}),
         ("reject_objection", {"id": bill, "answer": "It is right"})]
@@ -95,9 +98,9 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
         if effect[0] == "emit" and effect[3] in ANNOUNCEMENTS:
             return str(effect[4].get("why", effect[3]))
     earlier = old.rows("payment")
-    if any(row["day"] < earlier[key]["day"] if key in earlier else "withdrawn" in row
+    if any(row["day"] != earlier[key]["day"] if key in earlier else "withdrawn" in row
            for key, row in new.rows("payment").items()):
-        return "debit for a later day"
+        return "a punctual debit"
     if any(result["outcome"].get("event") == "set_off" for result in results) and any(
             row.get("undated") != old.rows("bill")[key].get("undated")
             for key, row in new.rows("bill").items()):
@@ -109,6 +112,16 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
     frees = any(e[0] == "transfer" and e[3] in ("costs", "penalties") and e[5] == "excess"
                 for e in effects)
     return "charges first" if frees and old.totals() == new.totals() else None
+
+
+def with_number(new: TaxRun, line: Line) -> Line:
+    """Release 0.4 told decisions apart by their reasons."""
+    if (what := NUMBERED.get(line.get("event", ""))) is None:
+        return line
+    bill = line["args"].get("of", line["args"]["id"])
+    earlier = sum(key[0] == bill and row["what"] == what
+                  for key, row in new.rows("decision").items())
+    return {**line, "args": {**line["args"], "no": earlier + 1}}
 
 
 def ends(results: list[Line]) -> list[tuple[Any, ...]]:
@@ -128,7 +141,7 @@ def compare(old: TaxRun, new: TaxRun, seed: int, counts: Counter[str]) -> str | 
             event, args = invent(draw, old, today, n)
             line = {"event": event, "by": SIGNERS.get(event, TWO), "now": f"{today}T10:00:00Z",
                     "args": args}
-        after = new.send(line)
+        after = new.send(with_number(new, line))
         if after and after[-1]["outcome"].get("why", "").startswith(NEW_REJECTIONS):
             counts["fix: rejected"] += 1
             continue

@@ -234,6 +234,16 @@ int64_t dues_bill_fallen_due(const struct dues_bill *bill, int32_t day)
     return cents > 0 ? cents : 0;
 }
 
+static bool has_unpaid_return(const struct dues_bill *bill)
+{
+    for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next) {
+        if (i->returned != NO_DAY && dues_bill_fallen_due(bill, i->due) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Charges fall due at once, so they go with the last instalment that is past, or stand alone. */
 static struct dues_debt debt_of(const struct dues_bill *bill, int32_t today, struct arena *a)
 {
@@ -249,6 +259,7 @@ static struct dues_debt debt_of(const struct dues_bill *bill, int32_t today, str
     int64_t earlier = dues_bill_fallen_due(bill, today - 1);
     if (earlier > 0) {
         parts[debt.count++] = (struct dues_part){earlier, past, past != NO_DAY};
+        debt.arrears_untried = past != NO_DAY && bill->moved == 0 && !has_unpaid_return(bill);
     }
     for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next) {
         const int64_t through = dues_bill_fallen_due(bill, i->due);

@@ -148,6 +148,9 @@ static size_t count_missed(const struct dues_debt *debt, const struct dues_means
     if (means->method != PAYMENT_DEBIT || !debt->costs_if_late) {
         return 0;
     }
+    if (debt->arrears_untried && means->failed_day == NO_DAY) {
+        return 0; /* only a transfer would be late */
+    }
     while (count < debt->count && dues_debit_is_too_late(debt->parts[count].due, means, today)) {
         cents += debt->parts[count++].cents;
     }

@@ -17,6 +17,7 @@ struct dues_debt {
     bool in_one_debit;      /* the contract collects it all at once, due or not */
     int32_t billed;         /* with in_one_debit: since when its oldest part can be collected */
     bool costs_if_late;     /* the contract charges by the calendar, whoever has a mandate */
+    bool arrears_untried;   /* its overdue part awaits its first debit, which is never late */
     int64_t smallest_debit; /* less waits */
     int32_t pay_by;         /* the next deadline for what is overdue, or NO_DAY */
 };

@@ -9,6 +9,7 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";
 import { dateOf } from "../values/days";
+import { argumentFunction } from "./argument";
 import { sentence } from "./display";
 import { duesFunction } from "./dues";
 import type { Scope } from "./scope";
@@ -109,6 +110,7 @@ function reference(_: Scope, id: unknown): unknown {
 
 /** The checker takes the number of required arguments from each function's length. */
 export const FUNCTIONS: Record<string, (scope: Scope, ...args: unknown[]) => unknown> = {
+  argument: argumentFunction,
   dues: duesFunction,
   history,
   range,

@@ -427,14 +427,18 @@ def market(_w, t, h):
 
 def tax(_w, t, h):
     notices = "reminder to_enforcement charges_reversed enforcement_withdrawn reminder_withdrawn"
+    yield "table revenue_total", to(h.council)
     yield "table rate rate_correction", EVERYBODY
     yield ("table instalment dunning deferred decision correction mistake payment receipt "
            f"assessment objection, account owed, emit relieved corrected {notices}, "
            "argument assess supplement relieve waive correct_bill correct_waiver "
-           "correct_objection grant_instalments",
+           "correct_objection grant_instalments object reject_objection report_mistake "
+           "answer_report",
            to(lambda x: t["bill"][x.id, ].payer))
+    yield "argument write_off", to(h.collector)
     yield ("table bank_entry bank_asked bank_rejection bank_write_off bank_lost, "
-           "emit order_waits set_off_made", to(lambda x: t["bill"][x.who, ].payer))
+           "emit order_waits set_off_made, argument write_off",
+           to(lambda x: t["bill"][x.who, ].payer))
     yield "table bank_rejection", to(h.bank)
     yield "table bank_rejection bank_write_off", to(h.office), to(h.collector)
     yield "table bank_entry", to(h.collector)

@@ -21,7 +21,7 @@ CLI = f"{town.BUILD}/cli/concordat"
 ROLES = {"office": "tax.office", "council": "council.dam", "collector": "tax.collector",
          "controller": "audit.dam", "bank": "bank.gateway"}
 # What the simulation reads of these changes only when the office or a payer acts.
-DECIDED = ("instalment", "assessment", "objection", "mistake", "correction")
+DECIDED = ("instalment", "assessment", "objection", "mistake", "correction", "decision")
 PARTS = ("principal", "costs", "penalty")
 DAY = timedelta(1)
 
@@ -204,6 +204,7 @@ class Nodes(Ledger):
                                  self.roles[ROLES["bank"]], [f"{CONTRACT}/bank_in"], {},
                                  ["--fees=@fees"])
         self.people, self.stored = self.write("csv"), b""
+        self.listing = set()
         self.clerk.options = ["--own", ROLES["collector"], "--directory",
                               place.folder / "directory"]
         source = place.folder / "tax.rules"
@@ -317,10 +318,18 @@ class Nodes(Ledger):
         done = self.role(signers[-1]).run(*words, codes=(0, 1))
         return f"{done.stdout}{done.stderr}rejected" if done.returncode else ""
 
+    def store_payers(self, signer):
+        """A roll is checked against its signer's list. The accounts are in the collector's."""
+        if self.party(signer) not in self.listing:
+            self.listing.add(self.party(signer))
+            payers = self.write("csv", [{"party": payer} for payer in self.accounts])
+            self.role(signer).run("directory", "store", CONTRACT, payers)
+
     def submit_list(self, signers, event, rows):
         words = ["request", "import", CONTRACT, self.write("csv", rows),
                  "--event", event, "--as", self.party(signers[0])]
         if len(signers) == 1:
+            self.store_payers(signers[0])
             self.role(signers[0]).do(*words)
             return
         requests = self.write("jsonl")

@@ -53,6 +53,7 @@ class MissedDebit:
     cents: int
     day: date
     last_day: date  # on which a transfer is in time, by the manual
+    waits: bool = False  # unless a notice asks for a transfer, since a first debit is never late
     is_open: bool = True  # she has not reacted yet
 
 
@@ -94,6 +95,11 @@ class Books:
     def next_number(self, bill, what):
         return 1 + sum(key[:2] == (bill, what) for key in self.ledger.rows["correction"])
 
+    def next_decision(self, bill, what):
+        self.ledger.read()
+        return 1 + sum(key[0] == bill and row["what"] == what
+                       for key, row in self.ledger.rows["decision"].items())
+
 
 class Office(Books):
     def __init__(self, ledger, city):
@@ -129,7 +135,8 @@ class Office(Books):
                 continue
             args = {"kind": rate.kind, "since": date(rate.year, 1, 1), "free": eur(rate.free),
                     "part": f"{rate.part // 10000}.{rate.part % 10000:04} pct"}
-            if self.ledger.balances["revenue", *key] == 0:
+            if not any((bill["kind"], bill["year"]) == key
+                       for bill in self.ledger.rows["bill"].values()):
                 self.ledger.submit(COUNCIL, "set_rate", **args)
             else:
                 self.rate_corrections[key] += 1
@@ -163,7 +170,8 @@ class Office(Books):
             self.guessed.add(guess)
             case.supplement = f"S{1000 + len(self.guessed)}", guess.cents
             self.ledger.submit(TWO, "supplement", id=case.supplement[0], of=case.bill,
-                               amount=eur(guess.cents), reason="Estimated")
+                               amount=eur(guess.cents), reason="Estimated",
+                               no=self.next_decision(case.bill, "supplement"))
 
     def take_back_supplement(self, case):
         if case.supplement:
@@ -194,7 +202,7 @@ class Office(Books):
         tax = cents(bill["amount"]) - cents(bill.get("relieved", "0"))
         if case.relief == 0 and 0 < relief < tax:
             self.ledger.submit(TWO, "relieve", repeat=True, id=case.bill, amount=eur(relief),
-                               reason="Hardship")
+                               reason="Hardship", no=self.next_decision(case.bill, "relief"))
             case.relief = relief
         changes = {}
         if fact.base != case.property.base:
@@ -227,7 +235,8 @@ class Office(Books):
         wanted = min(wanted, case.waived + self.charges(case.bill))
         if wanted > case.waived:
             self.ledger.submit(TWO, "waive", repeat=True, id=case.bill, reason="Illness",
-                               amount=eur(wanted - case.waived))
+                               amount=eur(wanted - case.waived),
+                               no=self.next_decision(case.bill, "waiver"))
         elif wanted < case.waived:
             self.ledger.submit(TWO, "correct_waiver", repeat=True, id=case.bill, reason="Mistyped",
                                no=self.next_number(case.bill, "waiver"), amount=eur(wanted))
@@ -237,7 +246,9 @@ class Office(Books):
         """The model does not say what a direct debit that has failed at the bank costs a payer."""
         for bill in (bill for payer in sorted(payers) for bill in self.bills(payer)):
             if self.charges(bill) > 0:
-                self.ledger.submit(TWO, "waive", id=bill, reason="Failed debit")
+                self.ledger.submit(TWO, "waive", id=bill, reason="Failed debit",
+                                   amount=eur(self.charges(bill)),
+                                   no=self.next_decision(bill, "waiver"))
                 self.counts["bills whose charges were excused"] += 1
 
     def write_off(self, payer):
@@ -372,7 +383,8 @@ class Payments(Books):
             for due, bill in coming[:1]:
                 self.happened.add(fact)
                 self.counts["debits left out"] += 1
-                self.missed.append(MissedDebit(fact.payer, bill, self.tax_due(bill, due), due, due))
+                self.missed.append(MissedDebit(fact.payer, bill, self.tax_due(bill, due), due, due,
+                                               waits=True))
 
     def follow_notices(self):
         """In the week of her last day, she does what her notice says, and as late as it allows.
@@ -384,7 +396,9 @@ class Payments(Books):
             one.is_open = False
             self.ledger.go(one.last_day)
             asked = self.ledger.asked_to_transfer(one.payer, one.bill)
-            if asked is None or self.is_unreported(one):  # her own bank has told her
+            if asked is None and one.waits:
+                asked = []
+            elif asked is None or self.is_unreported(one):  # her own bank has told her
                 asked = [(one.last_day, one.cents)]
             else:
                 self.counts["transfers in place of a debit"] += bool(asked)

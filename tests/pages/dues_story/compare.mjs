@@ -81,7 +81,7 @@ async function compareModel(office, account) {
     const terms = [...charges, ...account.returns].filter((one) => one.case === id).map(({ day }) => day);
     const mayMiss = missesDebit(office, account, dueDays) || terms.length > 0;
     for (const payment of rest.filter((one) => one.cents > 0 && one.method !== "carried")) {
-      const isMissed = office.name === "tax" && (payment.day === null || (mayMiss && payment.method === "transfer"));
+      const isMissed = office.name === "tax" && mayMiss && payment.method === "transfer";
       const method = isDebited(account) && !isMissed ? "debit" : "transfer";
       const days = method === "debit" ? dueDays.map(businessDayFrom) : [...dueDays, ...terms];
       same(payment.method, method, `the method of ${id} and the model`);

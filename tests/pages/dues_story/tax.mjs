@@ -58,7 +58,8 @@ function relief(office, dice) {
     const cents = dice.between(1, Math.ceil(ownTax(one) / 2));
     one.relief += cents;
     account.owed -= cents;
-    const values = { id, amount: euros(cents), reason: `Hardship ${one.relief}` };
+    one.reliefs = (one.reliefs ?? 0) + 1;
+    const values = { id, no: one.reliefs, amount: euros(cents), reason: "Hardship" };
     await office.town.submit([OFFICE, CONTROLLER], office.contract, "relieve", values);
     return { text: `${id} of ${account.name}, ${euros(cents)}`, accounts: [account] };
   };

@@ -101,11 +101,10 @@ def mistyped_roll(city):
         f"id;payer;base\nTF1001;{LEA};900\nA-7;annecy.c1020;900\nA7;{OMAR};900\n")
     command = (f"request import {TAX} typos.csv --event assess --arg kind=land "
                f"--arg base_day={YEAR}-01-01")
-    says(city.run(f"{command} --dry-run"), "perhaps mistyped: annecy.c1020 (typos.csv:3)\n",
+    says(city.run(command, 2), "typos.csv:3", "annecy.c1020", "not in the people list",
          "same payment reference", "A7, A-7", "2 times")
-    says(city.run(f"{command} --strict", 2), "nothing was sent")
-    says(city.run(f"{command} --strict --directory empty", 2), "store it first")
-    says(city.run(f"{command} --dry-run"), "0 already recorded")
+    says(city.run(f"{command} --directory empty", 2), "store it first")
+    equal(len(city.run(f"row list {TAX}/bill --json").splitlines()), 4, "nothing was assessed")
 
 
 def spring(city):
@@ -113,12 +112,16 @@ def spring(city):
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
     says(city.run(f"letter write tax-notice {TAX} --people typo.csv", 2), "directory store")
-    city.run(f"directory store {TAX} typo.csv --directory typo")
-    says(city.run(f"letter write tax-notice {TAX} --directory typo"), "need a valid IBAN")
+    says(city.run(f"directory store {TAX} typo.csv", 2), "check digits")
+    (city.work / "typo" / TAX).mkdir(0o700, parents=True)  # as release 0.6 has stored it
+    shutil.copyfile(city.work / "typo.csv", city.work / "typo" / TAX / f"{OFFICE}.csv")
+    says(city.run(f"letter write tax-notice {TAX} --directory typo", 2), "need a valid IBAN")
+    (city.work / "creditor.csv").write_text(f"party,creditor\n{OFFICE},FR73ZZZ123456\n")
+    says(city.run(f"directory store {TAX} creditor.csv", 2), "FR73ZZZ123456")
     city.guide("directory store")
     check("IBAN" not in city.run(f"letter write tax-notice {TAX}"),
           "a valid account causes no warning")
-    check("mistyped" not in city.guide("request import"), "a right roll causes no warning")
+    check("people list" not in city.guide("request import"), "a right roll causes no warning")
     mistyped_roll(city)
     says(city.guide("letter write tax-notice"), "4 letters, 2185.66 EUR")
     lea, omar, _, _ = city.pages("notices.pdf")
@@ -164,6 +167,10 @@ def corrections(city):
     story.submit(LEA, TAX, "object", id="TF-1001", grounds="A NUL stops no print run\0")
     story.submit(both, TAX, "relieve", id="TF-1001", amount="20 EUR", reason="<b>Cave",
                  upholds=True)
+    for table in "objection", "decision":
+        rows = city.run(f"row list {TAX}/{table} --json")
+        check("TF-1001" in rows and not re.search("print run|Cave", rows), f"no text in {table}")
+    says(*city.letters("tax-notice", "bill:TF-1001", LEA), "<b>Cave")
     says(*city.letters("tax-notice", "bill:TF-1001"), "À payer 600,00", f"29 mai {YEAR} 186,67",
          f"29 juillet {YEAR} 206,66", f"dégrèvement le 4 mai {YEAR} : <b>Cave")
     equal([cents for cents, *_ in city.dues(LEA, LEA)["TF-1001"]], [18667, 20667, 20666],
@@ -262,9 +269,9 @@ def debit_ends(city):
         city.run(f"letter write tax-notice {TAX} bill:TF-9 --lang fr --pdf again.pdf")
         return " ".join(city.pages("again.pdf"))
 
-    def relieve(reason):
+    def relieve(no):
         city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-9", amount="20 EUR",
-                          reason=reason)
+                          reason="Remise", no=no)
 
     def export(day="10-04"):
         report = city.run(f"bank export {TAX} --due {debit_day(day)} --only collect --out ends")
@@ -277,13 +284,13 @@ def debit_ends(city):
                       base_day=f"{YEAR}-01-01", object="AB 9")
     says(write(), "Nous prélèverons 620,00")
     equal(waiting(), (False, False), "a new notice is current")
-    relieve("Cave")
+    relieve(1)
     equal(waiting(), (True, False), "one whose debit has changed is outdated")
     says(write(), "Nous prélèverons 600,00", "réduite de 20,00")
     before, batch = versions(), export()
     write()
     equal(versions(), before, "the order that it announces makes no new version")
-    relieve("Remise")
+    relieve(2)
     says(write(), "Nous prélèverons 600,00")
     equal(waiting(), (False, False), "a notice may state an order that takes too much")
     city.run(f"bank withdraw {TAX} {batch} --reason MS03 TF-9")
@@ -292,7 +299,7 @@ def debit_ends(city):
     equal(city.dues(OMAR, OMAR)["TF-9"],
           [(58000, str(debit_day("10-04")), "debit", "ordered", "returned")],
           "he still reads that the last debit has failed")
-    says(city.run(f"letter print {TAX} notice-TF-9+{versions()} --pdf post.pdf"), "have changed")
+    says(city.run(f"letter print {TAX} notice-TF-9+{versions()} --pdf post.pdf", 1), "have changed")
     says(write(), "Nous prélèverons 580,00")
     equal(waiting(), (False, False), "until it has written to him")
     city.run(f"bank withdraw {TAX} {batch}")
@@ -300,7 +307,7 @@ def debit_ends(city):
     equal(waiting(), (True, True), "the office learns that he must now transfer")
     says(write(), "Merci de virer 580,00", "ne sera pas prélevée")
     equal(waiting(), (False, False), "until it has written to him")
-    relieve("Grenier")
+    relieve(3)
     says(write(), "Merci de virer 560,00", "ne sera pas prélevée")
     city.run(f"directory edit {TAX} {OMAR} --set mandate=NEW-1 --set signed={YEAR}-08-20")
     equal(waiting(), (True, True), "the office learns that he must not transfer after all")
@@ -434,10 +441,12 @@ def interrupted_print(city, command):
 
 def large_print(city):
     city.go("08-21")
-    rows = "".join(f"R-{n};{LEA if n < 150 else 'annecy.c1020'};900;R{n}\n" for n in range(1, 151))
+    rows = "".join(f"R-{n};{LEA};900;R{n}\n" for n in range(1, 150))
     (city.work / "large.csv").write_text(f"id;payer;base;object\n{rows}")
     city.run(f"request import {TAX} large.csv --event assess --arg kind=land "
              f"--arg base_day={YEAR}-01-01")
+    city.story.submit(OFFICE, TAX, "assess", id="R-150", payer="annecy.c1020", kind="land",
+                      base="900 EUR", base_day=f"{YEAR}-01-01", object="R150")
     command = f"letter write tax-notice {TAX} {YEAR}-08-21 --lang fr"
     (city.work / "locked").mkdir(0o500)
     obeys_modes = "setpriv --bounding-set=-dac_override" if os.geteuid() == 0 else ""

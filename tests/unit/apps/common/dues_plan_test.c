@@ -115,6 +115,13 @@ static void she_transfers_what_a_debit_would_collect_too_late(void **state)
     expect(tax, DEBIT, "1500 debit +30;");
 }
 
+static void a_first_debit_is_never_too_late(void **state)
+{
+    const struct dues_part parts[] = {{400, TODAY - 9, true}, {600, TODAY + 30, false}};
+    const struct dues_debt tax = {DEBT(parts), .costs_if_late = true, .arrears_untried = true};
+    expect(tax, DEBIT, "400 debit!;600 debit +30;");
+}
+
 static void she_transfers_what_falls_due_while_her_account_waits(void **state)
 {
     const struct dues_part parts[] = {{500, TODAY + 2, false}, {600, TODAY + 30, false}};
@@ -138,6 +145,7 @@ int main(void)
         cmocka_unit_test(a_debit_before_the_due_date_is_called_returned_too),
         cmocka_unit_test(no_day_is_promised_while_an_account_waits),
         cmocka_unit_test(she_transfers_what_a_debit_would_collect_too_late),
+        cmocka_unit_test(a_first_debit_is_never_too_late),
         cmocka_unit_test(she_transfers_what_falls_due_while_her_account_waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
