@@ -148,6 +148,14 @@ static bool is_zero(const uint8_t *data, size_t size)
     return size == 0 || (data[0] == 0 && memcmp(data, data + 1, size - 1) == 0);
 }
 
+/* Linux reports a failed write only once, so the sync at the end would succeed after this. */
+static int piece_flush(int fd, uint64_t at, size_t size)
+{
+    const int rc = sync_file_range(fd, (off_t)at, (off_t)size,
+                                   SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+    return rc == 0 || errno == ENOSYS || errno == EOPNOTSUPP ? 0 : -errno;
+}
+
 /* Each piece goes to the disk at once: a long queue of writes would hold up the node's syncs. So
  * would a sync of each, which writes the journal of the file system too. */
 static int piece_write(struct copying *c, int fd, const uint8_t *data, size_t size, uint64_t at)
@@ -163,9 +171,7 @@ static int piece_write(struct copying *c, int fd, const uint8_t *data, size_t si
     }
     int rc = files.pwrite(files.ctx, fd, data, size, at);
     c->written += rc == 0 ? size : 0;
-    (void)sync_file_range(fd, (off_t)at, (off_t)size,
-                          SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
-    return rc; /* what was not written yet is synced at the end */
+    return rc == 0 ? piece_flush(fd, at, size) : rc;
 }
 
 static err file_end(struct copying *c, const struct place *p, int fd, int rc,

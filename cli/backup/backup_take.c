@@ -304,18 +304,10 @@ static void describe(const struct taking *t, const uint8_t ledger_id[32], struct
 }
 
 /* A stale copy is as old as its last block, so that it cannot silence the alarm backup-old. */
-static err freshness_check(const struct taking *t, struct backup *b, struct errtext *reterr)
+static void freshness_set(const struct taking *t, struct backup *b)
 {
     const bool stale = b->height < t->ledger_height;
     b->current_ns = stale || t->ledger_seen_ns == 0 ? b->time_ns : t->ledger_seen_ns;
-    if (!stale || !t->require_current) {
-        return err_ok();
-    }
-    return err_fail(reterr, ERR_CONFLICT,
-                    "%s is stale: it ends at height %llu, but the ledger is at %llu, so no backup "
-                    "was made. Its node is stopped, removed or behind (`concordat status`): back "
-                    "up a current node, or omit --require-current",
-                    t->data, (unsigned long long)b->height, (unsigned long long)t->ledger_height);
 }
 
 /* The manifest comes last, when all else is on the disk; then the name. */
@@ -350,7 +342,7 @@ static err take(const struct taking *t, const struct backup *before, const uint8
     node_files_close(&files);
     copying_end(&c);
     describe(t, ledger_id, &ret->backup);
-    e = failed(e) ? e : freshness_check(t, &ret->backup, reterr);
+    freshness_set(t, &ret->backup);
     e = failed(e) ? e : complete(t, &ret->backup, reterr);
     ret->written += c.written;
     ret->shared = c.shared;

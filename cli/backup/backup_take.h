@@ -22,7 +22,6 @@ struct taking {
     bool silent;                  /* no progress */
     /* The ledger's height shortly before, and the wall clock then; 0 and 0 if it is not known. */
     uint64_t ledger_height, ledger_seen_ns;
-    bool require_current; /* a copy below that height is discarded */
 };
 
 struct taken {
@@ -32,8 +31,8 @@ struct taken {
 
 /* Takes one. Nothing of the node is changed, and an earlier backup stays as it is. On failure there
  * is none, and *ret holds nothing to free. AGAIN: another backup is being made there, or the node
- * changed too fast; CONFLICT: the folder is for another ledger, or require_current is not met;
- * CORRUPT: the node's own files are damaged; FULL, DENIED, IO. */
+ * changed too fast; CONFLICT: the folder is for another ledger; CORRUPT: the node's own files are
+ * damaged; FULL, DENIED, IO. */
 err backup_take(const struct taking *t, struct taken *ret, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -1,5 +1,8 @@
 /* Preloaded: while the file $HUNG_PATHS has a line that begins a file's path, syncs of that file do
- * not return. */
+ * not return. With $LOST_WRITE, sync_file_range reports an error once, and takes it from later
+ * syncs, as in Linux. */
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -47,4 +50,15 @@ int fdatasync(int fildes)
 {
     wait_for_disk(fildes);
     return (int)syscall(SYS_fdatasync, fildes);
+}
+
+int sync_file_range(int fd, off64_t offset, off64_t count, unsigned int flags)
+{
+    static bool reported;
+    if (getenv("LOST_WRITE") != NULL && !reported) {
+        reported = true;
+        errno = EIO;
+        return -1;
+    }
+    return (int)syscall(SYS_sync_file_range, fd, offset, count, flags);
 }

@@ -2,6 +2,7 @@
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,9 +68,6 @@ static const struct option BACKUP_OPTIONS[] = {
      false},
     {"key", "FILE", "encrypt the backup with this key (64 hexadecimal digits)", false},
     {"rate", "MIB", "limit copying to this many MiB per second; default: 64", false},
-    {"require-current", NULL, "exit with 1 and keep no backup if the node is behind the ledger",
-     false},
-    {"allow-stale", NULL, "keep it with a warning instead (the default)", false},
     {NULL, NULL, NULL, false}};
 
 /* A state database that the node has open: read as it was at its last flush. Tables may go while it
@@ -157,8 +155,9 @@ static void ledger_height_find(const struct asked *a, struct taking *t)
     struct session s;
     if (!has_profile(a) ||
         session_open_with(a->given, (struct session_policy){.any_node = true}, &s) != EXIT_DONE) {
-        report_warning("cannot check that %s is up to date without a --profile of this ledger",
-                       a->data);
+        report_error("cannot check that %s is up to date without a --profile of this ledger; it is "
+                     "backed up as it is",
+                     a->data);
         return;
     }
     const uint64_t now_ns = wall_ns();
@@ -168,7 +167,8 @@ static void ledger_height_find(const struct asked *a, struct taking *t)
         (void)sleep(failed(e) ? 0 : CATCH_UP_S);
     }
     if (failed(e)) {
-        report_warning("cannot check that %s is up to date: %s", a->data, s.why.text);
+        report_error("cannot check that %s is up to date, so it is backed up as it is: %s", a->data,
+                     s.why.text);
     }
     t->ledger_seen_ns = failed(e) ? 0 : now_ns;
     (void)session_close(&s, EXIT_DONE);
@@ -188,7 +188,8 @@ static bool heads_ask(const struct asked *a, uint64_t wanted, struct heads *ret)
     err e = client_open(&o, &s.client, &why);
     e = failed(e) ? e : heads_await(&s, wanted, ret, &why);
     if (failed(e)) {
-        fprintf(stderr, "concordat: node %s gives no signed heads: %s\n", a->node, why.text);
+        report_note("node %s gives no signed heads, so those on its disk are used: %s", a->node,
+                    why.text);
         heads_done(ret);
     }
     (void)session_close(&s, EXIT_DONE);
@@ -210,6 +211,16 @@ static void heads_find(void *ctx, uint64_t wanted, struct heads *ret)
     state->close(state);
 }
 
+/* `founding finish` and concordat-configure put a profile beside the node's configuration. */
+static void profile_default(struct asked *a, const char *config)
+{
+    const char *path = arena_printf(&a->arena, "%s/profile.json",
+                                    dirname(arena_text(&a->arena, bytes_text(config))));
+    if (!profile_available(a->given) && access(path, R_OK) == 0) {
+        (void)setenv("CONCORDAT_PROFILE", path, 1);
+    }
+}
+
 static int asked_open(struct asked *a, const struct given *g)
 {
     const char *config = given_value(g, "config");
@@ -223,7 +234,9 @@ static int asked_open(struct asked *a, const struct given *g)
     }
     err e = err_ok();
     if (a->data == NULL) {
-        e = config_load(config != NULL ? config : "/etc/concordat/node.yaml", &a->config, &a->why);
+        config = config != NULL ? config : "/etc/concordat/node.yaml";
+        profile_default(a, config);
+        e = config_load(config, &a->config, &a->why);
         a->data = a->config.data;
         a->node = a->config.node;
     }
@@ -280,7 +293,7 @@ static void taken_tell(const struct given *g, const struct taken *t, bool stale)
            given_has(g, "key") ? " --key " : "", given_has(g, "key") ? given_value(g, "key") : "");
 }
 
-static void warn_stale(const char *data, const struct backup *b, uint64_t ledger_height)
+static void report_stale(const char *data, const struct backup *b, uint64_t ledger_height)
 {
     char age[64] = "it holds no block";
     if (b->height > 0) {
@@ -289,10 +302,10 @@ static void warn_stale(const char *data, const struct backup *b, uint64_t ledger
         snprintf(age, sizeof age, "its last block is %" PRIu64 " h %" PRIu64 " min old",
                  minutes / 60, minutes % 60);
     }
-    report_warning("the backup of %s is stale: %s. It ends at height %" PRIu64
-                   ", but the ledger is at %" PRIu64 ". The node is stopped, removed or behind "
-                   "(`concordat status`): also back up a current node",
-                   data, age, b->height, ledger_height);
+    report_error("the backup of %s is stale: %s. It ends at height %" PRIu64
+                 ", but the ledger is at %" PRIu64 ". The node is stopped, removed or behind "
+                 "(`concordat status`): also back up a current node",
+                 data, age, b->height, ledger_height);
 }
 
 static void tell_abandoned(const struct backup *b, bool removed)
@@ -318,11 +331,8 @@ static int run_backup(const struct given *g)
         !given_number(g, "keep", 1, KEEP_MAX, &keep)) {
         return EXIT_USAGE;
     }
-    if (given_has(g, "require-current") && given_has(g, "allow-stale")) {
-        return complain(EXIT_USAGE,
-                        "--require-current and --allow-stale contradict each other: pass only one");
-    }
     uint64_t ledger_height = 0;
+    bool checked = false;
     int code = asked_open(&a, g);
     if (code == EXIT_DONE) {
         struct taking t = {.folder = g->arguments[0],
@@ -337,22 +347,23 @@ static int run_backup(const struct given *g)
                            .rate = rate << 20,
                            .reserve = reserve_of(&a.config),
                            .key = given_has(g, "key") ? &a.key : NULL,
-                           .require_current = given_has(g, "require-current"),
                            .silent = g->json};
         if (owner_is_same(t.folder, t.data)) { /* nobody else is given the ledger's data */
             owner_adopt(t.folder);
         }
         ledger_height_find(&a, &t);
         ledger_height = t.ledger_height;
+        checked = t.ledger_seen_ns != 0;
         err e = backup_take(&t, &taken, &a.why);
         code = failed(e) ? complain_err(e, &a.why) : EXIT_DONE;
     }
     if (code == EXIT_DONE) {
         const bool stale = taken.backup.height < ledger_height;
-        const struct rotation rotation = {keep, stale ? &taken.backup : NULL, tell_abandoned};
+        const struct rotation rotation = {keep, stale || !checked ? &taken.backup : NULL,
+                                          tell_abandoned};
         taken_tell(g, &taken, stale);
         if (stale) {
-            warn_stale(a.data, &taken.backup, ledger_height);
+            report_stale(a.data, &taken.backup, ledger_height);
         }
         size_t erased = 0;
         err e = backups_rotate(g->arguments[0], &rotation, &erased, &a.why);
@@ -376,12 +387,12 @@ const struct command BACKUP_NEW = {
     "Run it on the node's machine. Each backup is a subdirectory of DIR with the\n"
     "latest agreed snapshot, the log after it, the genesis, signed tree heads and the\n"
     "access log. Backups are incremental: files already in DIR are not copied again.\n"
-    "The node is not modified. With a profile, the command warns if the node is behind\n"
-    "the ledger, and fetches the latest cosigned tree head so that the backup can be\n"
-    "verified to its end. Backups that predate an erasure are deleted once a later\n"
-    "one is verified.\n\n"
-    "Warning: a backup contains the whole ledger, including personal data. It\n"
-    "contains no private keys.",
+    "The node is not modified. The profile, by default the one beside the\n"
+    "configuration, is used to fetch the latest cosigned tree head, so that the backup\n"
+    "can be verified to its end. If the node is behind the ledger, or no quorum can\n"
+    "confirm that it is not, the backup is kept and the exit code is 1. Backups that\n"
+    "predate an erasure are deleted once a later one is verified.\n\n"
+    "A backup contains the whole ledger, including personal data, but no private keys.",
     BACKUP_OPTIONS,
     "  concordat backup new /var/backups/concordat\n"
     "  concordat backup new /mnt/backup --config /etc/concordat/node.yaml --keep 14\n"
@@ -523,7 +534,7 @@ static uint32_t ledger_epoch_find(const struct given *g)
         memcmp(profile.ledger_id, newest.ledger_id, sizeof newest.ledger_id) == 0 &&
         probe_open(&profile, NULL, &probe)) {
         if (failed(epoch_ask(&probe, &epoch))) {
-            report_warning("cannot check for a later recovery: %s", probe.why.text);
+            report_error("cannot check for a later recovery: %s", probe.why.text);
         }
         probe_close(&probe);
     }
@@ -548,7 +559,7 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
         struct errtext why;
         snprintf(dir, sizeof dir, "%s/%s", g->arguments[0], names.list[i]);
         if (failed(backup_read(dir, &b, &why))) {
-            fprintf(stderr, "concordat: %s\n", why.text);
+            report_warning("%s", why.text);
             backup_done(&b);
             continue;
         }

@@ -168,7 +168,7 @@ static int verdict(struct replaying *r, const struct backup *b)
         proved_tell(r, b, &check);
     }
     if (failed(backup_check_write(b, &check, &why))) {
-        fprintf(stderr, "concordat: the result is not recorded beside the backup: %s\n", why.text);
+        report_warning("the result is not recorded beside the backup: %s", why.text);
     }
     return code;
 }

@@ -92,6 +92,19 @@ def interrupted_one(bench, node, folder):
           "the next one has removed it")
 
 
+def lost_write(bench, node, folder):
+    """The disk reports that it could not write a piece, and only once."""
+    disk = os.path.abspath(os.path.join(bench.build, "tests", "faulty", "hung_disk.so"))
+    faulty = {"LD_PRELOAD": disk, "LOST_WRITE": "1",
+              "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}
+    done = subprocess.run(
+        [bench.cli, "backup", "new", folder, "--config", bench.lab.path(node, "node.yaml"),
+         "--profile", bench.lab.profile], env=os.environ | faulty, capture_output=True, text=True,
+        check=False)
+    check(done.returncode != 0 and "Input/output error" in done.stderr, done.stderr.strip())
+    equal(os.listdir(folder), ["lock"], "no backup is left that a later one could share")
+
+
 def second_is_small(bench, node, folder):
     """Nothing happens between the two: tables and segments are shared."""
     snapshot_load.wait_settled(bench, node)
@@ -254,6 +267,7 @@ def main(bench, args):
     node_tells(bench, node, folder)
     under_load(bench, node, folder)
     interrupted_one(bench, node, folder)
+    lost_write(bench, node, folder + "-failing")
     backup = second_is_small(bench, node, folder)
     damaged(bench, backup)
     used(bench, backup, folder)
