@@ -120,6 +120,9 @@ def add_ledger(desk: Desk) -> None:
     apache = desk.read("founding/proxy/apache.conf")
     check(apache.index("ProxyPass /care/ http://127.0.0.1:7280/ flushpackets")
           < apache.index("ProxyPass / "), "the path is passed on before the root")
+    public = apache.partition("<IfDefine STAFF_URL>")[0].split("<VirtualHost")[1:]
+    check(len(public) == 2 and all("ErrorLog /dev/null\n" in host and "CustomLog /dev/null" in host
+                                   for host in public), "no log can hold a resident's address")
     desk.has("care/gateway/gateway.yaml", "site_root: /", "institution_logo: arms.svg",
              "mail_status: /var/lib/concordat-mail@care/status.json")
     check((desk.folder / "care/gateway/arms.svg").exists()
