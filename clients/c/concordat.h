@@ -364,8 +364,8 @@ bool concordat_watch_ended(const struct concordat_watch *watch);
 /* Whether a node has said that the caller's read rights may hide records or effects. */
 bool concordat_watch_sifted(const struct concordat_watch *watch);
 
-/* A line for the program's log if the checkpoint was written with another filter, or once
- * skip_pruned has skipped records; else NULL. The watch owns it. */
+/* A line for the program's log once skip_pruned has skipped records; else NULL. The watch owns
+ * it. */
 const char *concordat_watch_warning(const struct concordat_watch *watch);
 
 /* The last entry does not count as handled: it comes again. */

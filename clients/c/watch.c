@@ -436,10 +436,9 @@ static bool resume(struct concordat_watch *w, struct concordat_error **error)
         return false;
     }
     if (memcmp(saved.filter, w->place.filter, sizeof saved.filter) != 0) {
-        w->warning = arena_printf(&w->texts,
-                                  "%s was written by a watch with another filter: records before "
-                                  "position %llu are skipped; give each filter its own checkpoint",
-                                  w->checkpoint, (unsigned long long)saved.next);
+        return ERROR_SET(error, CONCORDAT_ERROR, "give each filter its own checkpoint",
+                         "%s was written by a watch with another filter, up to position %llu",
+                         w->checkpoint, (unsigned long long)saved.next);
     }
     move_to(w, saved.next, bytes_of(saved.digest, saved.has_digest ? sizeof saved.digest : 0));
     w->first = saved.next;

@@ -62,9 +62,9 @@ class Clients:
             Path(f"{cursor}.{name}").write_text(json.dumps(content))
 
 
-def gives(*positions, warning=False):
+def gives(*positions):
     return lambda r: ("error" not in r and [e["position"] for e in r["entries"]] == list(positions)
-                      and ("another filter" in r["warning"] if warning else not r["warning"]))
+                      and not r.get("warning"))
 
 
 def fails(reason):
@@ -78,9 +78,11 @@ def cursors(clients):
     clients.expect("order and repetition do not make another filter", gives(),
                    actions=["pay", "post", "pay"], cursor="a")
     last = clients.submit("ring")
-    clients.expect("another filter resumes with a warning", gives(last, warning=True), cursor="a")
+    clients.expect("another filter is refused", lambda r: "another filter" in r.get("text", ""),
+                   cursor="a")
+    assert clients.saved("a") == saved, "and leaves the file as it was"
     clients.save("a", {"ledger_id": saved["ledger_id"], "next_position": rung, "digest": ""})
-    clients.expect("a file of 0.2.0 resumes without one", gives(rung, last), cursor="a")
+    clients.expect("a file of 0.2.0 resumes with any", gives(rung, last), cursor="a")
     clients.expect("the end is a valid position", gives(), position=last + 1)
     clients.expect("beyond it is not", fails("BAD_REQUEST"), position=last + 2)
     clients.expect("a misspelt contract", fails("UnknownContract"), contract="harbour.deus")

@@ -9,7 +9,6 @@ import os
 import re
 import threading
 import time
-import warnings
 from collections.abc import Generator
 from typing import Any
 
@@ -70,9 +69,9 @@ class Cursor:
         if found.get("ledger_id") != self._ledger_id:
             raise BadArgument("checkpoint", f"{path} is of another ledger", remedy)
         if found.get("filter", self._filter) != self._filter:
-            warnings.warn(f"{path} was written by a watch with another filter: records before "
-                          f"position {position} are skipped; give each filter its own checkpoint",
-                          stacklevel=5)  # the caller of Ledger.watch
+            raise BadArgument("checkpoint", f"{path} was written by a watch with another filter",
+                              "give each filter its own checkpoint, and start a new one at "
+                              f"position {position} to go on from there")
         self.position, self.digest = position, bytes.fromhex(digest)
 
     def _write(self) -> None:

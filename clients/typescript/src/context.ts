@@ -10,7 +10,6 @@ export interface Platform {
   /** Throws UnknownParty if there is none. */
   keyOf(party: string): Signer;
   checkpointFile(path: string): CheckpointStore;
-  warn(text: string): void;
 }
 
 export interface Context extends Platform {

@@ -190,6 +190,7 @@ export class BaseLedger {
 
   /** The party that has each role in the contract version of that schema. */
   async roles(schema: SchemaReply, options: Abortable = {}): Promise<Record<string, string>> {
+    checkOptions(options, ["signal"]);
     options.signal?.throwIfAborted();
     if (schema?.$typeName !== "concordat.v1.SchemaReply") {
       throw new BadArgument("schema", "a schema is expected", "pass the result of schema()");

@@ -268,11 +268,12 @@ export async function* watch(
     if (++unsaved >= (options.checkpointEvery ?? 1)) await save();
   };
   if (filter && progress.filter && progress.filter !== filter) {
-    context.warn(
-      `${where} was written by a watch with another filter: records before position ` +
-        `${progress.next} are skipped; give each filter its own checkpoint`,
+    throw new BadArgument(
+      "checkpoint",
+      `${where} was written by a watch with another filter`,
+      `give each filter its own checkpoint, and start a new one at position ${progress.next} ` +
+        "to go on from there",
     );
-    await reach(progress.next, progress.digest);
   }
   const wanted = new Limit(Infinity, context.caller.open);
   const stop = () => wanted.abort("the watch was ended");

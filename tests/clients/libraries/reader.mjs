@@ -11,9 +11,6 @@ const ledger =
     ? await Ledger.open(profile, { timeout: 120 })
     : await browser.Ledger.open(text(profile), { timeout: 120, token: text("gateway.token") });
 const store = { load: () => text(checkpoint), save: (saved) => writeFileSync(checkpoint, saved) };
-let warning = "";
-console.warn = (message) => (warning += message);
-process.on("warning", ({ name, message }) => name === "ConcordatWarning" && console.warn(message));
 
 const reads = {
   async watch() {
@@ -38,7 +35,7 @@ const reads = {
         saved: checkpoint && JSON.parse(store.load())?.next_position,
       });
     }
-    return { entries, sifted: found.sifted, warning };
+    return { entries, sifted: found.sifted };
   },
   async rows() {
     const found = ledger.rows(contract, table, [], { pageSize: 1 });

@@ -1,25 +1,22 @@
 """reader.py PROFILE JOB: does one read for library_reads.py and prints the result as JSON."""
 import json
 import sys
-import warnings
 from pathlib import Path
 
 from concordat import ConcordatError, Ledger
 
 
 def watch(ledger, contract, actions=None, position=0, digest="", checkpoint=None, every=1):
-    with warnings.catch_warnings(record=True) as caught:
-        found = ledger.watch(contract, actions=actions, from_position=position, follow=False,
-                             digest=bytes.fromhex(digest), checkpoint=checkpoint,
-                             checkpoint_every=every)
+    found = ledger.watch(contract, actions=actions, from_position=position, follow=False,
+                         digest=bytes.fromhex(digest), checkpoint=checkpoint,
+                         checkpoint_every=every)
     entries = [{"position": e.position, "digest": e.digest.hex(), "effects": e.effects,
                 "sifted": e.sifted, "party": e.party, "request_id": e.request_id.hex(),
                 "args": e.args, "request_sifted": e.request_sifted, "erased": e.erased,
                 "named_effects": e.named_effects,
                 "saved": checkpoint and json.loads(Path(checkpoint).read_text())["next_position"]}
                for e in found]
-    return {"entries": entries, "sifted": found.sifted,
-            "warning": "".join(str(w.message) for w in caught if w.filename == __file__)}
+    return {"entries": entries, "sifted": found.sifted}
 
 
 def rows(ledger, contract, table):

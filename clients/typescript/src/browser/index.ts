@@ -88,7 +88,6 @@ function platformOf(signer: Signer | undefined): Platform {
         `give its signer, and ${REGISTER}`,
       );
     },
-    warn: (text) => console.warn(`concordat: ${text}`),
     checkpointFile() {
       const remedy = 'give a store, such as storageCheckpoint(localStorage, "watch")';
       throw new BadArgument("checkpoint", "there are no files here", remedy);

@@ -101,7 +101,6 @@ export class Ledger extends BaseLedger {
         ? undefined
         : { ledgerId: profile.ledger_id, auditor: party === profile.auditor, signer: keyOf(party) };
     const nodes = new Cluster(profile, path, person);
-    const warn = (text: string) => process.emitWarning(text, "ConcordatWarning");
-    return new Ledger(profile, nodes, { keyOf, checkpointFile, warn }, options);
+    return new Ledger(profile, nodes, { keyOf, checkpointFile }, options);
   }
 }
