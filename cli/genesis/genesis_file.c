@@ -131,8 +131,8 @@ err genesis_file_try(const struct genesis_file *f, struct errtext *reterr)
     snprintf(folder, sizeof folder, "%s/concordat-genesis-XXXXXX",
              tmp == NULL || *tmp == '\0' ? "/tmp" : tmp);
     if (mkdtemp(folder) == NULL) {
-        report_warning("%s cannot be made (set TMPDIR), so the document was not tried out", folder);
-        return err_ok();
+        return err_fail(reterr, ERR_IO, "%s cannot be made to try the document out; set TMPDIR",
+                        folder);
     }
     err e = open_ledger(buf_bytes(&f->wire), folder, reterr);
     if (failed(dir_remove(folder, &why))) {
@@ -164,9 +164,7 @@ err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct err
 {
     TRY(genesis_level_check(from, reterr));
     TRY(genesis_layout_check(from, reterr));
-    if (failed(genesis_addresses_check(from->nodes, from->node_count, reterr))) {
-        report_warning("%s", reterr->text); /* `genesis new` has always taken it */
-    }
+    TRY(genesis_addresses_check(from->nodes, from->node_count, reterr));
     begin(ret);
     genesis_sort(from);
     genesis_encode(from, &ret->wire);

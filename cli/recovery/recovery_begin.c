@@ -6,7 +6,6 @@
 
 #include "base/scoped.h"
 #include "cli/backup/recovery_attestations.h"
-#include "cli/common/command.h"
 #include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_members.h"
 #include "consensus/consensus.h"
@@ -107,45 +106,37 @@ static err document_apply(const struct begin *b, struct errtext *reterr)
     return failed(e) ? err_wrapf(reterr, e, "%s does not count", b->document->path) : e;
 }
 
-/* Documents of releases up to 0.4 end no proposal, and must still start. */
+/* Objections to a proposal may be lost, and it could take effect as soon as the nodes start. */
 static err proposals_check(const struct begin *b, struct errtext *reterr)
 {
-    json_t *left = NULL;
+    json_auto_t *left = NULL;
     TRY(recovery_annex_new(b->source->ledger, &left, reterr));
-    const json_t *open = json_object_get(left, "ended_proposals");
-    err e = err_ok();
-    for (size_t i = 0; i < json_array_size(open) && !failed(e); i++) {
-        const json_t *p = json_array_get(open, i);
-        const long long number = json_get_int(p, "number");
-        if (b->document->annex.size > 0) {
-            e = err_fail(reterr, ERR_DENIED, "%s leaves proposal %lld open; propose again",
-                         b->document->path, number);
-        } else {
-            report_warning("%s is of an earlier release and leaves proposal %lld (%s) "
-                           "open. Objections to it may be lost, and it can take effect as soon as "
-                           "the nodes start. To end it, propose again with --epoch %u",
-                           b->document->path, number, json_get_text_or_null(p, "action"),
-                           b->document->recovery.epoch + 1);
-        }
+    const json_t *open = json_array_get(json_object_get(left, "ended_proposals"), 0);
+    if (open == NULL) {
+        return err_ok();
     }
-    json_decref(left);
-    return e;
+    return err_fail(reterr, ERR_DENIED,
+                    "%s leaves proposal %lld (%s) open; propose again with this release and "
+                    "--epoch %u",
+                    b->document->path, (long long)json_get_int(open, "number"),
+                    json_get_text(open, "action"), b->document->recovery.epoch + 1);
 }
 
-/* Documents of release 0.5 pause no contract, and must still start. */
-static void warn_of_running_contracts(const struct begin *b)
+/* The timers of a contract that runs again could fire as soon as the nodes start. */
+static err pauses_check(const struct begin *b, struct errtext *reterr)
 {
     if (b->source->rewound_from == NULL || ledger_level(b->source->ledger) < LEVEL_5) {
-        return;
+        return err_ok();
     }
     json_auto_t *running = recovery_annex_stopped(b->source);
-    for (size_t i = 0; i < json_array_size(running); i++) {
-        report_warning("%s does not pause %s, which was stopped in the blocks given up. "
-                       "Its timers can fire as soon as the nodes start. To keep it stopped, "
-                       "propose again with --epoch %u",
-                       b->document->path, json_string_value(json_array_get(running, i)),
-                       b->document->recovery.epoch + 1);
+    if (json_array_size(running) == 0) {
+        return err_ok();
     }
+    return err_fail(reterr, ERR_DENIED,
+                    "%s does not pause %s, which was stopped in the blocks given up; propose again "
+                    "from %s with --epoch %u",
+                    b->document->path, json_string_value(json_array_get(running, 0)),
+                    b->source->rewound_from->name, b->document->recovery.epoch + 1);
 }
 
 /* No audit would accept a ledger with an erased request and no decision to erase it. */
@@ -264,7 +255,7 @@ err recovery_begin(const struct recovery_file *document, struct recovery_source 
     TRY(document_apply(&b, reterr));
     TRY(proposals_check(&b, reterr));
     TRY(stubs_check(&b, reterr));
-    warn_of_running_contracts(&b);
+    TRY(pauses_check(&b, reterr));
     err e = data_put(&b, reterr);
     if (!failed(e)) {
         *ret = b.manifest->id;

@@ -324,10 +324,10 @@ err recovery_file_drop_strangers(const struct recovery_file *f, const struct led
         char id[2 * SIGN_KEY_ID_SIZE + 1];
         hex_encode(bytes_of(f->envelope.signatures[i].key_id, SIGN_KEY_ID_SIZE), id);
         if (is_stranger(l, f->envelope.signatures[i].key_id)) {
-            report_warning("%s: the signature of the key %.16s is left out, because that "
-                           "key is revoked or of another ledger. Its owner can sign again with "
-                           "the governance key of %.*s",
-                           f->path, id, BYTES_ARG(ledger_origin(l)));
+            report_note("%s: the signature of the key %.16s is left out, because that "
+                        "key is revoked or of another ledger. Its owner can sign again with "
+                        "the governance key of %.*s",
+                        f->path, id, BYTES_ARG(ledger_origin(l)));
         }
     }
     if (ret->envelope.signature_count == 0) {

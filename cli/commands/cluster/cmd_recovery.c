@@ -402,7 +402,7 @@ static err losses_tell(struct plan *p)
     }
     const err e = recovery_loss_each(p->best, p->than, p, on_loss, &p->why);
     if (goes_back(p) && err_is(e, ERR_PRUNED)) {
-        report_warning("the lost requests cannot be listed: some were pruned");
+        report_note("the lost requests cannot be listed: some were pruned");
         return recovery_annex_abandon(p->annex, p->base, NULL, &p->why);
     }
     TRY(e);

@@ -139,7 +139,7 @@ static err source_choose(struct start *s, struct recovery_source **ret)
                             s->document.path, one->name);
         }
         if (one->why.text[0] != '\0' && (one->readable || s->count > 1)) {
-            report_warning("%s: %s", one->name, one->why.text);
+            report_note("%s: %s", one->name, one->why.text);
         }
         if (*ret == NULL && one->readable &&
             memcmp(one->head.block_hash, s->document.recovery.base, 32) == 0) {
@@ -168,7 +168,8 @@ static void access_logs_merge(struct start *s, const char *data)
         size_t count = 0;
         if (failed(backup_plain_check(from, &why)) ||
             failed(access_log_merge(from, data, &count, &why))) {
-            report_warning("the access log of %s is not fully restored: %s", name, why.text);
+            report_error("the node can start, but the access log of %s is not fully restored: %s",
+                         name, why.text);
         }
     }
 }

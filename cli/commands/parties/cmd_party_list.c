@@ -156,8 +156,8 @@ static err list_parties(struct session *s, struct buf *token)
         buf_put_bytes(token, r->next_page_token);
     } while (token->size > 0);
     if (r->partial) {
-        report_warning("these are only the parties that this certificate reads as; "
-                       "for all, use an officer's (`concordat certificate new --officer`)");
+        report_note("these are only the parties that this certificate reads as; "
+                    "for all, use an officer's (`concordat certificate new --officer`)");
     }
     return err_ok();
 }

@@ -49,9 +49,10 @@ static err export_through(struct replaying *r, const char *dir, bool compare, st
         heads_cut(&heads, ledger_head(in.ledger).position);
     }
     if (!failed(e) && !compare && signatures.size == 0) {
-        report_warning("the founders' signatures are not beside %s, and will be missed in "
-                       "the export: put genesis.sig there first",
-                       r->name);
+        e = err_fail(&r->why, ERR_NOT_FOUND,
+                     "the founders' signatures are not beside %s, and no audit accepts an export "
+                     "without them: put genesis.sig there",
+                     r->name);
     }
     if (!failed(e) && heads.count == 0) {
         e = err_fail(&r->why, ERR_NOT_FOUND, "the source has no cosigned head yet");
@@ -317,7 +318,7 @@ const struct command EXPORT = {
     "policy, cosigned tree heads and index.html. Opened from disk, that page looks up\n"
     "and verifies requests and accounts. SOURCE is as for `concordat ledger audit`;\n"
     "once history is pruned, give a backup.\n\n"
-    "Warning: the export contains the whole ledger, including personal data.",
+    "The export contains the whole ledger, including personal data.",
     AUDIT_OPTIONS,
     "  concordat ledger export ./export-2026\n"
     "  concordat ledger export ./export-2026 /var/lib/concordat\n",

@@ -16,6 +16,7 @@
 #include "cli/common/request_list.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "cli/governance/pauses.h"
 #include "cli/governance/signature_count.h"
 #include "clients/core/cosigners.h"
 #include "clients/core/request.h"
@@ -163,6 +164,38 @@ static err explain_reused_id(struct session *s, const struct body *body, err e)
                     cause.text, (int)body->on_behalf.size, (const char *)body->on_behalf.data, id);
 }
 
+/* Whether it is a pause or a resume, and the contract is not known to be as it asks. */
+static bool is_undone(struct session *s, const struct event *event)
+{
+    const bool pauses = bytes_equal(event->action, bytes_text("contract_pause"));
+    if (!pauses && !bytes_equal(event->action, bytes_text("contract_resume"))) {
+        return false;
+    }
+    struct rules_arg arg;
+    struct contract_info contract;
+    size_t at = 0;
+    bool more = true;
+    while (!failed(rules_args_next(event->args, &at, &arg, &more)) && more) {
+        if (bytes_equal(arg.name, bytes_text("contract"))) {
+            return failed(pause_ask(s, arg.bytes, &contract)) ||
+                   (contract.paused_since_s != 0) != pauses;
+        }
+    }
+    return false;
+}
+
+/* A governance request's outcome reads like an action that was taken just now. */
+static void report_repeated(struct session *s, const struct event *event, uint64_t decided_ns)
+{
+    char time[SHOW_TIME_SIZE];
+    show_time(decided_ns, time);
+    (void)fflush(stdout);
+    (is_undone(s, event) ? report_error : report_warning)(
+        "nothing was done now: this request was already decided at %s, and that is the outcome "
+        "shown. To do the same again, write and sign a new one",
+        time);
+}
+
 static void report(struct session *s, const struct body *body, const struct submit_reply *r,
                    int *code)
 {
@@ -181,12 +214,7 @@ static void report(struct session *s, const struct body *body, const struct subm
     }
     if (r->duplicate && r->outcome_count > 0 &&
         bytes_equal(r->outcomes[0].contract, bytes_text("ledger"))) {
-        char time[SHOW_TIME_SIZE];
-        show_time(r->time_ns, time);
-        (void)fflush(stdout);
-        report_warning("nothing was done now: this request was already decided at %s, and "
-                       "that is the outcome shown. To do the same again, write and sign a new one",
-                       time);
+        report_repeated(s, &body->events[0], r->time_ns);
     }
     int outcome = request_code(r);
     *code = outcome > *code ? outcome : *code;

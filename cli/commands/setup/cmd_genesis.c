@@ -21,17 +21,12 @@ static const struct option CREATE_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* What one may still put right: the document can be made for reading. Events of a contract whose
- * parties come later (`party add`) wait for them. */
+/* Events of a contract whose parties come later (`party add`) wait for them. */
 static err check(const struct genesis_file *f, struct errtext *reterr)
 {
     struct bytes party;
     struct bytes contract;
-    struct errtext why;
-    if (failed(genesis_file_examples(f, &why))) {
-        report_warning("no node will start with this document: %s", why.text);
-        return err_ok();
-    }
+    TRY(genesis_file_examples(f, reterr));
     if (genesis_file_missing(f, &party, &contract)) {
         report_warning("'%.*s' has to sign in %.*s and is no founding party: add it to "
                        "the description, or register it later (`concordat party add`)",

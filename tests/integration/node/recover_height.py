@@ -3,7 +3,6 @@ erasure, a revocation, pauses and cancelled timers, and the nightly backups have
 import json
 import os
 import pathlib
-import re
 import shutil
 import struct
 
@@ -192,9 +191,11 @@ def of_old_release(case, epoch):
     stranger = case.folder / "stranger"
     bench.run("institution", "keygen", "social", "--origin=a.example/b", f"--dir={stranger}")
     bench.run("recovery", "sign", str(old), "--key", str(stranger / "governance.key"))
-    said = bench.run("recovery", "start", str(old), older, f"--data={case.folder / 'old'}").stderr
+    said = bench.run("recovery", "start", str(old), older, f"--data={case.folder / 'old'}",
+                     code=1).stderr
     check("is left out" in said, "another ledger's key is named, and voids no other signature")
-    check("leaves proposal 1 (setting_change) open" in said, "it starts, with a warning")
+    check("leaves proposal 1 (setting_change) open" in said
+          and not (case.folder / "old").exists(), "no node starts with the proposal open")
 
 
 def without_pauses(case, epoch, height):
@@ -204,8 +205,9 @@ def without_pauses(case, epoch, height):
               "--nodes", bench.lab.path("nodes.json"), "--institution=ville", "--epoch=8",
               f"--out={document}", "--key", epoch.key("ville"), "--key", epoch.key("energie"))
     said = bench.run("recovery", "start", document, case.data,
-                     f"--data={case.folder / 'running'}").stderr
-    equal(re.findall(r"does not pause (\S+),", said), STOPPED, "it starts, with warnings")
+                     f"--data={case.folder / 'running'}", code=1).stderr
+    check(f"does not pause {STOPPED[0]}," in said and not (case.folder / "running").exists(),
+          "no node starts with a stopped contract running")
 
 
 def stay_stopped(case):
@@ -232,7 +234,6 @@ def recovered(case, height, erased):
     sources = {"ville": case.data, "energie": str(case.folder / "older"),
                "social": epoch.data("ville")}
     begun = [epoch.begin(name, source=source) for name, source in sources.items()]
-    check(not any("does not pause" in done.stderr for done in begun), "no contract is left running")
     digests = {json.loads(done.stdout)["state_digest"] for done in begun}
     equal(len(digests), 1, "the disk, a backup from before the erasure and a result give one state")
     case.check_owner(epoch.data("ville"))

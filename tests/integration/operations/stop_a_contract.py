@@ -139,7 +139,7 @@ def decisions_are_previewed(bench, one_key):
           bench.run("proposal", "show", str(opened["proposal"]["number"]), "--lang", "en").stdout,
           "a voter sees what a cancellation removes")
     bench.run("submit", resume)
-    check("nothing was done now" in bench.run("submit", pause).stderr,
+    check("nothing was done now" in bench.run("submit", pause, code=1).stderr,
           "an old file does not seem to pause the contract again")
     bench.run("contract", "pause", "garden.town")
     said = bench.run("contract", "resume", "garden.town", "--grace", "0", "--dry-run").stderr
