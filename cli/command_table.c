@@ -55,6 +55,7 @@ static const struct command *const COMMANDS[] = {
     &CONTRACT_SHOW,
     &CONTRACT_SCHEMA,
     &PARTY_ADD,
+    &PARTY_ASSIGN,
     &PARTY_CLOSE,
     APPLICATION(PARTY_INVITE, "party invite"),
     APPLICATION(PARTY_REGISTER_INVITATIONS, "party register-invitations"),

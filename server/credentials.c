@@ -397,6 +397,14 @@ static bool authority_counts(const struct node *n, const struct tls_peer *peer)
     return false;
 }
 
+/* A revocation names a key. Those of releases up to 0.6 name one certificate. */
+static bool is_revoked(const struct node *n, const struct tls_peer *peer, struct bytes der)
+{
+    uint8_t hash[SHA256_SIZE];
+    sha256(der.data, der.size, hash);
+    return ledger_certificate_revoked(n->ledger, bytes_text(peer->identity.institution), hash);
+}
+
 const char *credentials_ended(const struct node *n, const struct tls_peer *peer)
 {
     if (!peer->expiry_forgiven && peer->not_after_s < clock_wall_ns(&n->clock) / NS_PER_S) {
@@ -412,10 +420,7 @@ const char *credentials_ended(const struct node *n, const struct tls_peer *peer)
     if (ledger_revoked_count(n->ledger) == 0) {
         return NULL;
     }
-    uint8_t certificate[32];
-    sha256(peer->leaf.data, peer->leaf.size, certificate);
-    return ledger_certificate_revoked(n->ledger, bytes_text(peer->identity.institution),
-                                      certificate)
+    return is_revoked(n, peer, peer->spki) || is_revoked(n, peer, peer->leaf)
                ? "the certificate was revoked"
                : NULL;
 }

@@ -38,7 +38,7 @@ extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVERY_PLAN, RECOVERY_PROPOSE, RECOVERY_SIGN, RECOVERY_START;
 extern const struct command BACKUP_NEW, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;
 extern const struct command BACKUP_RESTORE_ACCESS_LOG;
-extern const struct command HISTORY_SHOW, HISTORY_PRUNE, PARTY_CLOSE;
+extern const struct command HISTORY_SHOW, HISTORY_PRUNE, PARTY_ASSIGN, PARTY_CLOSE;
 extern const struct command ERASURE_NEW_REQUEST, ERASURE_NEW_PARTY, ERASURE_STATUS, ERASURE_VERIFY,
     PARTY_EXPORT;
 extern const struct command CLOCK_SHOW, CLOCK_CONFIRM;

@@ -1,6 +1,5 @@
 #include "cli/genesis/certificates.h"
 
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -143,30 +142,6 @@ static void set_identity(struct wording *w, enum identity_kind kind, const struc
     snprintf(w->identity.name, sizeof w->identity.name, "%.64s", name);
 }
 
-/* ---- revoked certificates ---- */
-
-#define REVOKED_COPY "%s.revoked"
-
-enum { REVOKED_PATH_SIZE = PATH_MAX + sizeof REVOKED_COPY };
-
-/* Beside the file itself, so that it is found through every symbolic link to that file. */
-static void revoked_copy_path(const char *path, char ret[REVOKED_PATH_SIZE])
-{
-    char real[PATH_MAX];
-    snprintf(ret, REVOKED_PATH_SIZE, REVOKED_COPY, realpath(path, real) != NULL ? real : path);
-}
-
-err certificate_mark_revoked(const char *path, struct errtext *reterr)
-{
-    char copy[REVOKED_PATH_SIZE];
-    struct cert *cert = NULL;
-    revoked_copy_path(path, copy);
-    TRY(cert_read(path, &cert, reterr));
-    const err e = cert_write(cert, copy, reterr);
-    cert_free(cert);
-    return e;
-}
-
 err certificate_facts(const char *path, struct cert_facts *ret, struct errtext *reterr)
 {
     struct cert *cert = NULL;
@@ -174,26 +149,6 @@ err certificate_facts(const char *path, struct cert_facts *ret, struct errtext *
     cert_read_facts(cert, ret, NULL);
     cert_free(cert);
     return err_ok();
-}
-
-/* The ledger revokes one certificate, so another one for the same key would be accepted. */
-err certificate_check_not_revoked(const char *path, struct errtext *reterr)
-{
-    char copy[REVOKED_PATH_SIZE];
-    struct cert_facts revoked;
-    struct cert_facts present;
-    revoked_copy_path(path, copy);
-    const err e = certificate_facts(copy, &revoked, reterr);
-    if (failed(e)) {
-        return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
-    }
-    TRY(certificate_facts(path, &present, reterr));
-    if (memcmp(present.spki_sha256, revoked.spki_sha256, SHA256_SIZE) != 0) {
-        return err_ok();
-    }
-    return err_fail(reterr, ERR_DENIED,
-                    "the certificate was revoked, and is not renewed; delete it, or replace its "
-                    "key with `concordat certificate new --force`");
 }
 
 /* ---- new and renewed certificates ---- */
@@ -214,9 +169,6 @@ static err holder_key(const struct certificate_order *m, struct cert_key **ret,
     char path[KEYGEN_PATH_MAX];
     file_path(m, "key", path);
     if (m->renew) {
-        char certificate[KEYGEN_PATH_MAX];
-        file_path(m, "crt", certificate);
-        TRY(certificate_check_not_revoked(certificate, reterr));
         return cert_key_read(path, ret, reterr);
     }
     keygen_make_way(m->keygen, path);

@@ -37,20 +37,13 @@ struct certificate_order {
 };
 
 /* Writes DIR/KIND.key and DIR/KIND.crt, and a new node's head key. Fails with EXISTS, INVALID,
- * LIMIT or IO, and with DENIED if the certificate to renew is marked as revoked. */
+ * LIMIT or IO. */
 err certificate_make(const struct certificate_order *m, const struct issuer *by,
                      struct errtext *reterr) ERR_MUST_USE;
 
 /* Fails as cert_read does. */
 err certificate_facts(const char *path, struct cert_facts *ret,
                       struct errtext *reterr) ERR_MUST_USE;
-
-/* Leaves a copy as PATH.revoked, by which a renewal, which asks no node, knows the key. Symbolic
- * links in PATH are resolved first. */
-err certificate_mark_revoked(const char *path, struct errtext *reterr) ERR_MUST_USE;
-
-/* Fails with DENIED if the certificate's key is marked so, or as cert_read does. */
-err certificate_check_not_revoked(const char *path, struct errtext *reterr) ERR_MUST_USE;
 
 /* What the issuer agrees to certify for a CSR. */
 struct certificate_approval {

@@ -4,6 +4,7 @@
 
 #include "base/require.h"
 #include "base/scoped.h"
+#include "cli/common/current_level.h"
 #include "cli/governance/address_check.h"
 #include "cli/governance/govern.h"
 #include "clients/core/node_table.h"
@@ -47,14 +48,14 @@ static err put_head_key(struct buf *args, const char *name, const char *path,
     return err_ok();
 }
 
-/* Only a warning: the node may move after the vote, or a firewall may keep this machine out. */
-static void warn_if_unreachable(const char *option, const char *address)
+/* A node usually moves after the vote. If it does not, the alarm address-unreachable fires. */
+static void note_if_unreachable(const char *option, const char *address)
 {
     struct errtext why;
     if (err_is(address_check(address, &why), ERR_IO)) {
-        report_warning("--%s %s is unreachable from this machine (%s). Check the address, "
-                       "unless the node has yet to move there",
-                       option, address, why.text);
+        report_note("--%s %s is unreachable from this machine (%s). Check the address, "
+                    "unless the node has yet to move there",
+                    option, address, why.text);
     }
 }
 
@@ -69,7 +70,7 @@ static err put_node(const struct given *g, bool is_new, struct buf *args, struct
         if (value != NULL) {
             rules_args_put_text(args, texts[i], bytes_text(value));
             if (!is_new) {
-                warn_if_unreachable(texts[i], value);
+                note_if_unreachable(texts[i], value);
             }
         } else if (is_new) {
             return err_fail(reterr, ERR_INVALID, "%s needs --%s HOST:PORT", g->command->name,
@@ -92,6 +93,9 @@ err node_change_args(struct session *s, const struct node_change *c, size_t firs
 {
     const struct given *g = s->given;
     require(c != NULL);
+    if (c->describes && !c->is_new && (given_has(g, "certificate") || given_has(g, "head-key"))) {
+        TRY(level_require_current(s)); /* an earlier level leaves the previous key valid */
+    }
     if (c->has_old) {
         uint64_t id = 0;
         TRY(node_table_resolve(s, g->arguments[first], &id));

@@ -7,7 +7,7 @@ import tempfile
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from .errors import EXIT_FAILED, Failure, attempt, run
+from .errors import Failure, attempt, run
 from .folder import Folder
 from .ledger import Ledger
 from .settings import PARTY, Settings, read_parties
@@ -133,18 +133,21 @@ def retire(folder: Folder, certificates: list[bytes]) -> None:
                                  *(pem.decode() for pem in certificates)])
 
 
+def was_revoked_before(replies: str) -> bool:
+    last = json.loads(replies.splitlines()[-1]) if replies else {}
+    return any(one.get("clause") == "9.1" for one in last.get("outcomes", []))
+
+
 def revoke_retired(folder: Folder, ledger: Ledger) -> None:
     signer = next(iter(folder.json("profile.json").get("officers", {})), folder.institution)
     while (pending := folder.record.get("retired")) and ledger.level >= REVOCATION_LEVEL:
-        with tempfile.TemporaryDirectory() as scratch:  # the command writes a second file
+        with tempfile.TemporaryDirectory() as scratch:
             path = os.path.join(scratch, "retired.crt")
             with open(path, "w", encoding="ascii") as file:
                 print(pending[0], file=file)
-            done = attempt(*folder.command("certificate", "revoke", path, "--as", signer))
-        said = (done.stderr or done.stdout).strip()
-        if done.returncode == EXIT_FAILED:  # rejected, as when it is revoked already
-            folder.report({"action": "note", "text": f"warning: not revoked: {said}"})
-        elif done.returncode != 0:
+            done = attempt(*folder.command("certificate", "revoke", path, "--as", signer, "--json"))
+        if done.returncode != 0 and not was_revoked_before(done.stdout):
+            said = (done.stderr or done.stdout).strip()
             raise Failure(f"a removed certificate is not revoked yet: {said}")
         folder.remember(retired=pending[1:])
 

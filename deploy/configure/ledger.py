@@ -73,12 +73,20 @@ def cluster_status(folder: Folder) -> dict[str, Any]:
     return dict(json.loads(done.stdout or "{}"))
 
 
+def listed_nodes(folder: Folder) -> list[dict[str, Any]]:
+    """While new keys wait, the own node may have missed the vote that has ended its old ones."""
+    tables = [json.loads(folder.concordat("node", "list", "--json"))]
+    if any(view.has("next/head.key.pub") for view in (folder.first, folder.second())):
+        tables += [ask_named(folder, node["name"]) for node in tables[0]["nodes"]]
+    return list(max(tables, key=lambda table: table.get("height", 0))["nodes"])
+
+
 def ask(folder: Folder) -> Ledger | None:
     """None unless a quorum answers. Also brings the folder's CA files up to date."""
     status = cluster_status(folder)
     if status.get("health") not in ("good", "degraded"):
         return None
-    listed = json.loads(folder.concordat("node", "list", "--json"))["nodes"]
+    listed = listed_nodes(folder)
     # While a node is replaced, its successor may have the same name, and comes later.
     nodes = {node["name"]: Node(
         node["name"], node["institution"], node["client_address"], node["peer_address"],
@@ -101,7 +109,11 @@ def can_spare_node(folder: Folder) -> bool:
 
 def ask_node(folder: Folder, node: Node) -> dict[str, Any]:
     """Its table of nodes; empty if it does not answer."""
-    done = attempt(*folder.command("node", "list", "--node", node.name, "--deadline", 3, "--json"))
+    return ask_named(folder, node.name)
+
+
+def ask_named(folder: Folder, name: str) -> dict[str, Any]:
+    done = attempt(*folder.command("node", "list", "--node", name, "--deadline", 3, "--json"))
     return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
 
 

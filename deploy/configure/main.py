@@ -236,6 +236,7 @@ class Run:
         """Returns whether the server has changed."""
         folder, record = self.folder, self.folder.record
         head_key = folder.read("node/head.key.pub").decode()
+        has_new_keys = record.get("node_started") not in (None, head_key)  # so it is cut off
         reply = self.call(
             "install", ledger_id=folder.json("profile.json")["ledger_id"],
             files={name: base64.b64encode(data).decode() for name, data in files.items()},
@@ -246,7 +247,7 @@ class Run:
                          if view.is_second != folder.is_second
                          and (node := renderer.ledger.holder(view, "node"))],
             directory=renderer.directory(), institution=folder.institution,
-            may_restart_node=self.args.force or ledgers.can_spare_node(folder),
+            may_restart_node=self.args.force or has_new_keys or ledgers.can_spare_node(folder),
             expect_directory=record.get("has_directory_backup") and not self.args.force)
         self.output.report_server(reply)
         folder.remember(installed={name: changes.digest(data) for name, data in files.items()},

@@ -1,14 +1,18 @@
 /* A name that was taken wrongly, or that two institutions claim (ledger/state/names.h). */
 #include "base/name.h"
 #include "ledger/governance/govern_deed.h"
+#include "ledger/state/former_members.h"
 #include "ledger/state/names.h"
 #include "ledger/state/outcome.h"
 
+/* The keys of a former member's party must not count again for the rest of this block. */
 static void revoke_all(struct deed *d, struct party *party)
 {
+    const uint64_t height = d->l->apply.head.height;
+    const bool ended = former_member_at(d->l, bytes_text(party->institution), height);
     for (size_t i = 0; i < party->key_count; i++) {
         if (party->keys[i].revoked_height == 0) {
-            parties_revoke_key(party, i, d->l->apply.head.height);
+            parties_revoke_key(party, i, ended ? height - 1 : height);
         }
     }
 }

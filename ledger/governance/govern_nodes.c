@@ -6,6 +6,7 @@
 #include "base/name.h"
 #include "base/require.h"
 #include "ledger/governance/govern_deed.h"
+#include "ledger/governance/node_rotation.h"
 #include "ledger/state/outcome.h"
 
 static const char *wish_name(enum ledger_wish wish)
@@ -326,18 +327,10 @@ static void replace(struct deed *d)
     wish_set(d, LEDGER_WISH_REMOVED, "node_remove", "9");
 }
 
-static void update(struct deed *d)
+/* Below level 6, a key that comes after another next one makes that one the current: a node rotates
+ * by giving its next key, changing its certificate, and giving the one after it some day. */
+static void keys_announce(const struct deed *d, struct node_row *row)
 {
-    struct node_row *row = live_row(d);
-    require(row != NULL);
-    if (d->args[ARG_PEER].data != NULL) {
-        text_set(row->peer_address, sizeof(row->peer_address), d->args[ARG_PEER]);
-    }
-    if (d->args[ARG_CLIENT].data != NULL) {
-        text_set(row->client_address, sizeof(row->client_address), d->args[ARG_CLIENT]);
-    }
-    /* A key that comes after another next one makes that one the current: a node rotates by giving
-     * its next key, changing its certificate, and giving the one after it some day. */
     struct bytes next = d->args[ARG_TRANSPORT_NEXT];
     if (next.data != NULL) {
         if (row->transport_next_size > 0) {
@@ -353,6 +346,38 @@ static void update(struct deed *d)
             memcpy(row->head, row->head_next, sizeof(row->head));
         }
         memcpy(row->head_next, d->args[ARG_HEAD_NEXT].data, sizeof(row->head_next));
+    }
+}
+
+/* A new key ends the current one of its kind, and one that an earlier level has announced. */
+static void keys_replace(const struct deed *d, struct node_row *row)
+{
+    const struct bytes transport = d->args[ARG_TRANSPORT_NEXT];
+    if (transport.data != NULL) {
+        memcpy(row->transport, transport.data, transport.size);
+        row->transport_size = transport.size;
+        row->transport_next_size = 0;
+    }
+    if (d->args[ARG_HEAD_NEXT].data != NULL) {
+        memcpy(row->head, d->args[ARG_HEAD_NEXT].data, sizeof(row->head));
+        memset(row->head_next, 0, sizeof(row->head_next));
+    }
+}
+
+static void update(struct deed *d)
+{
+    struct node_row *row = live_row(d);
+    require(row != NULL);
+    if (d->args[ARG_PEER].data != NULL) {
+        text_set(row->peer_address, sizeof(row->peer_address), d->args[ARG_PEER]);
+    }
+    if (d->args[ARG_CLIENT].data != NULL) {
+        text_set(row->client_address, sizeof(row->client_address), d->args[ARG_CLIENT]);
+    }
+    if (level_at_least(d->l, d->l->apply.head.height, LEVEL_6)) {
+        keys_replace(d, row);
+    } else {
+        keys_announce(d, row);
     }
     row->changed_height = d->l->apply.head.height;
     nodes_put(&d->l->nodes, d->l->batch, row);
@@ -414,8 +439,8 @@ enum ledger_node_deed govern_node_deed(enum govern_action action)
     return LEDGER_NODE_NOTHING;
 }
 
-void ledger_node_asked(const struct ledger *l, struct bytes envelope, struct arena *a,
-                       struct ledger_node_ask *ret)
+static void node_asked(const struct ledger *l, struct bytes envelope, struct arena *a,
+                       struct ledger_node_ask *ret, bool *ret_has_keys)
 {
     struct envelope *e = NULL;
     struct errtext why;
@@ -446,6 +471,8 @@ void ledger_node_asked(const struct ledger *l, struct bytes envelope, struct are
         ret->id = d.args[ARG_NODE].data != NULL && d.numbers[ARG_NODE] > 0
                       ? (uint64_t)d.numbers[ARG_NODE]
                       : 0;
+        *ret_has_keys =
+            d.args[ARG_TRANSPORT_NEXT].data != NULL || d.args[ARG_HEAD_NEXT].data != NULL;
         govern_node_check(&d);
         ret->refused = d.clause != NULL;
         (void)snprintf(ret->why, sizeof(ret->why), "%s%s%s", ret->refused ? "clause " : "",
@@ -454,4 +481,19 @@ void ledger_node_asked(const struct ledger *l, struct bytes envelope, struct are
         (void)snprintf(ret->why + at, sizeof(ret->why) - at, "%.200s",
                        ret->refused ? d.why.text : "");
     }
+}
+
+void ledger_node_asked(const struct ledger *l, struct bytes envelope, struct arena *a,
+                       struct ledger_node_ask *ret)
+{
+    bool has_keys = false;
+    node_asked(l, envelope, a, ret, &has_keys);
+}
+
+bool node_rotation_asked(const struct ledger *l, struct bytes envelope, struct arena *a)
+{
+    struct ledger_node_ask ask;
+    bool has_keys = false;
+    node_asked(l, envelope, a, &ask, &has_keys);
+    return ask.deed == LEDGER_NODE_UPDATE && has_keys && ledger_level(l) >= LEVEL_6;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
+#include "ledger/state/former_members.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/level.h"
 #include "ledger/state/state.h"
@@ -183,6 +184,15 @@ static enum reason attributes_check(const struct ledger *l, const struct request
     return REASON_NONE;
 }
 
+/* A governance action ignores the signature of a former member or its officer, so that a request
+ * which was signed before it left stays usable. */
+static bool signs_for_former_member(const struct ledger *l, uint64_t height,
+                                    const struct request *request, const struct party *party)
+{
+    return (party->kind == PARTY_PLAIN || !request->governance) &&
+           former_member_at(l, bytes_text(party->institution), height);
+}
+
 static enum reason signers_check(const struct ledger *l, const struct request_input *input,
                                  struct request *request, struct ledger_refusal *refusal)
 {
@@ -200,6 +210,11 @@ static enum reason signers_check(const struct ledger *l, const struct request_in
             return refuse(refusal, REASON_KEY_REVOKED,
                           "signatures[%u].key_id: revoked in block %llu", i,
                           (unsigned long long)key->revoked_height);
+        }
+        if (signs_for_former_member(l, height, request, request->parties[i])) {
+            return refuse(refusal, REASON_KEY_REVOKED,
+                          "signatures[%u].key_id: the party's institution %s has left the ledger",
+                          i, request->parties[i]->institution);
         }
         reason = attributes_check(l, request, &key->attributes, input->now_ns, refusal);
         if (reason != REASON_NONE) {

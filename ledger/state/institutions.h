@@ -3,8 +3,8 @@
  * own CAs (ledger/governance/govern_institutions.c).
  *
  *   takes part   its governance key counts, and it counts in every majority
- *   left         only the requests that its parties sign remain valid; its name is never
- *                given again
+ *   left         below level 6, the requests that its parties sign remain valid
+ *                (ledger/state/former_members.h); its name is never given again
  *   in force     a CA whose clients and officers are authenticated
  *   ended        a CA that is revoked permanently; only its hash is kept
  *

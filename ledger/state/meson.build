@@ -6,6 +6,7 @@ ledger_sources += files(
   'days.c',
   'dedup.c',
   'erasures.c',
+  'former_members.c',
   'grace.c',
   'grants.c',
   'headkeys.c',

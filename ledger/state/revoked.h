@@ -1,6 +1,6 @@
 /* The certificate revocation list. From feature level 2, an institution can revoke the certificates
- * of its own clients and officers. A certificate is identified by the SHA-256 of its DER. A
- * revocation is effective from the next block, and permanent.
+ * of its own clients and officers, by the SHA-256 of the DER of their public key, or of one
+ * certificate. A revocation is effective from the next block, and permanent.
  *
  * Stored in FAMILY_META under "revoked/", institution, 00, 32 hash: u8 version, u64 height. Use
  * this module only on the event loop. */

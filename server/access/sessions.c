@@ -9,6 +9,7 @@
 #include "crypto/random.h"
 #include "crypto/secret.h"
 #include "crypto/sign.h"
+#include "ledger/state/former_members.h"
 #include "ledger/state/grants.h"
 #include "ledger/state/level.h"
 #include "proto/persons.h"
@@ -154,6 +155,9 @@ const char *sessions_ended(const struct node *n, const struct session_token *p)
     if (party.keys[p->key].revoked_height != 0) {
         return "the key that opened the session was revoked; open one with another key";
     }
+    if (former_member(n->ledger, party.institution)) {
+        return "the party's institution has left the ledger";
+    }
     if (has_expired(n, &party.keys[p->key])) {
         return "the key that opened the session has expired; open one with another key";
     }
@@ -293,6 +297,11 @@ static struct refusal take_party(const struct node *n, const struct open_request
         return refusal_of(
             REASON_KEY_REVOKED,
             "this key was revoked; an officer registers another one (`concordat key add`)");
+    }
+    if (former_member(n->ledger, party.institution)) {
+        return refusal_of(REASON_KEY_REVOKED,
+                          "the party's institution has left the ledger; another one takes the "
+                          "party over (`concordat party assign`), and registers a new key");
     }
     if (has_expired(n, &party.keys[i])) {
         return refusal_of(REASON_KEY_REVOKED,

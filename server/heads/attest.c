@@ -7,10 +7,12 @@
 #include "base/cursor.h"
 #include "base/log.h"
 #include "base/mem.h"
+#include "ledger/governance/node_rotation.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
 #include "ledger/trust/confirmations.h"
 #include "ledger/trust/trust_list.h"
+#include "proto/envelope.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
 
@@ -331,6 +333,31 @@ static void confirm_purged(struct node *n)
         }
     }
     buf_done(&line);
+}
+
+static bool rotates_now(const struct node *n, struct bytes envelope)
+{
+    struct ledger_node_ask ask;
+    struct arena a;
+    arena_init(&a, ENVELOPE_ARENA_MAX + ARENA_SLACK);
+    ledger_node_asked(n->ledger, envelope, &a, &ask);
+    arena_reset(&a);
+    const bool rotates = !ask.waits && node_rotation_asked(n->ledger, envelope, &a);
+    arena_done(&a);
+    return rotates;
+}
+
+bool attest_admit(const struct node *n, struct bytes envelope, struct refusal *ret)
+{
+    struct attest *t = n->heads.attest;
+    attestations_follow(&t->all, n->ledger);
+    if (attestations_lack_link(&t->all, 1) && rotates_now(n, envelope)) {
+        *ret = refusal_of(REASON_CHANGE_PENDING,
+                          "the nodes have not cosigned the last change of keys yet; start those "
+                          "that are down, and install the keys that were registered");
+        return false;
+    }
+    return true;
 }
 
 void attest_second(struct node *n)

@@ -12,6 +12,7 @@
 #include "ledger/trust/attestations.h"
 
 struct node;
+struct refusal;
 
 /* A corrupt file is rebuilt from peers. Fails with UNSUPPORTED or IO. */
 err attest_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
@@ -43,6 +44,10 @@ uint64_t attest_trust_list_height(const struct node *n);
 
 /* The tree size after the latest change of the trust list, cosigned or not; 0: none. */
 uint64_t attest_trust_list_size(const struct node *n);
+
+/* Refuses a request that would end a node's keys while the chain of trust does not reach the latest
+ * change yet, since that link may need their signature. */
+bool attest_admit(const struct node *n, struct bytes envelope, struct refusal *ret);
 
 /* chain_revocations, cached for the last height. */
 size_t attest_revocations(const struct node *n, uint64_t height);

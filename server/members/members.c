@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
+#include "ledger/governance/node_rotation.h"
 #include "proto/envelope.h"
 #include "server/credentials.h"
 #include "server/parts.h"
@@ -514,8 +515,10 @@ static bool quorum_stays(struct node *n, const struct plan_view *v,
         holds = !votes || (p->answers ? plan_quorum_holds(v, 0, true, why)
                                       : plan_quorum_holds(v, ask->id, false, why));
         break;
+    case LEDGER_NODE_UPDATE: /* it still counts, and is silent until it has its new keys */
+        holds = !votes || plan_quorum_holds(v, ask->id, true, why);
+        break;
     case LEDGER_NODE_ADD:
-    case LEDGER_NODE_UPDATE:
     case LEDGER_NODE_NOTHING:
     case LEDGER_NODE_SEVERAL:
         break;
@@ -526,6 +529,28 @@ static bool quorum_stays(struct node *n, const struct plan_view *v,
     return holds;
 }
 
+/* A voter counts as answering for a while after its last message, also one whose key has just
+ * ended. A second rotation in that time would end the quorum. */
+static void silence_unlinked(const struct node *n, struct plan_view *v)
+{
+    for (size_t i = 0; i < v->count; i++) {
+        struct plan_node *p = &v->nodes[i];
+        struct peer_status link;
+        if (p->id != n->id && (failed(peer_status(n->links, p->id, &link)) || !link.in_up)) {
+            p->answers = false;
+        }
+    }
+}
+
+static bool is_rotation(const struct node *n, struct bytes envelope)
+{
+    struct arena a;
+    arena_init(&a, ENVELOPE_ARENA_MAX + ARENA_SLACK);
+    const bool rotates = node_rotation_asked(n->ledger, envelope, &a);
+    arena_done(&a);
+    return rotates;
+}
+
 bool members_is_change(struct node *n, struct bytes envelope)
 {
     struct ledger_node_ask ask;
@@ -533,7 +558,8 @@ bool members_is_change(struct node *n, struct bytes envelope)
     arena_init(&a, ENVELOPE_ARENA_MAX + ARENA_SLACK);
     ledger_node_asked(n->ledger, envelope, &a, &ask);
     arena_done(&a);
-    return ask.deed != LEDGER_NODE_NOTHING && ask.deed != LEDGER_NODE_UPDATE;
+    return ask.deed == LEDGER_NODE_UPDATE ? is_rotation(n, envelope)
+                                          : ask.deed != LEDGER_NODE_NOTHING;
 }
 
 bool members_admit(struct node *n, struct bytes envelope, struct refusal *ret)
@@ -556,7 +582,7 @@ bool members_admit(struct node *n, struct bytes envelope, struct refusal *ret)
         *ret = refusal_of(REASON_CHANGE_REFUSED, "%s", ask.why);
         return false;
     }
-    if (ask.deed == LEDGER_NODE_UPDATE) {
+    if (ask.deed == LEDGER_NODE_UPDATE && !is_rotation(n, envelope)) {
         return true;
     }
     if (ask.waits) { /* one vote at a time, so that the last one is seen to be the last */
@@ -564,6 +590,9 @@ bool members_admit(struct node *n, struct bytes envelope, struct refusal *ret)
     }
     members_view(n, &view);
     plan_make(&view, &plan);
+    if (ask.deed == LEDGER_NODE_UPDATE) {
+        silence_unlinked(n, &view);
+    }
     if (buries(&view, &ask)) {
         plan.pending_count = 0;
     }

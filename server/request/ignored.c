@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "crypto/sign.h"
 #include "server/disk_erasure.h"
+#include "server/heads/attest.h"
 #include "server/host.h"
 #include "server/members/levels.h"
 #include "server/monitor/mesh.h"
@@ -231,7 +232,8 @@ static bool is_valid(struct node *n, struct bytes envelope, bool governance, boo
     bool valid = a.end == LEDGER_ADMIT_OK && !lies_refuse(n, governance, &no);
     if (valid && a.governance) { /* a leader with quotas refuses it from other parties */
         valid = (governance || a.key_change) && members_admit(n, envelope, &no) &&
-                levels_admit(n, &a, &no) && disk_erasure_fits(n, envelope, &no);
+                attest_admit(n, envelope, &no) && levels_admit(n, &a, &no) &&
+                disk_erasure_fits(n, envelope, &no);
     }
     valid = valid && (!verify || signatures_verify(&a));
     arena_done(&arena);

@@ -17,6 +17,7 @@
 #include "server/disk.h"
 #include "server/disk_erasure.h"
 #include "server/frames.h"
+#include "server/heads/attest.h"
 #include "server/host.h"
 #include "server/members/levels.h"
 #include "server/parts.h"
@@ -300,7 +301,9 @@ static bool take_on(struct node *n, const struct ledger_admission *a, struct byt
                     struct waiter w, struct refusal *ret)
 {
     bool leads = n->role == CONSENSUS_LEADER;
-    if (leads && a->governance && !(members_admit(n, envelope, ret) && levels_admit(n, a, ret))) {
+    if (leads && a->governance &&
+        !(members_admit(n, envelope, ret) && attest_admit(n, envelope, ret) &&
+          levels_admit(n, a, ret))) {
         return false;
     }
     uint64_t leader = leads || w.peer != 0 ? 0 : host_leader(n);

@@ -3,6 +3,7 @@
 
 #include "base/require.h"
 #include "ledger/query/party_list.h"
+#include "ledger/state/former_members.h"
 #include "proto/block.h"
 #include "proto/persons.h"
 #include "server/parts.h"
@@ -72,10 +73,11 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     }
     struct keys_reply r = {.institution = party.institution, .only_invited = party.key_count > 0};
     r.keys = arena_new(a, party.key_count + 1, sizeof *r.keys);
+    const bool ended = former_member(n->ledger, party.institution);
     for (size_t i = 0; i < party.key_count; i++) {
         const struct ledger_key *key = &party.keys[i];
         r.only_invited = r.only_invited && key->attributes.purpose == KEY_PURPOSE_INVITATION;
-        if (!ledger_key_valid(key, clock_wall_ns(&n->clock))) {
+        if (ended || !ledger_key_valid(key, clock_wall_ns(&n->clock))) {
             continue;
         }
         struct held_key *held = &r.keys[r.key_count++];
@@ -152,8 +154,9 @@ static void add_party(struct listing *l, const struct ledger_party *party)
         (struct registered_party){.name = arena_copy(l->arena, party->name),
                                   .institution = arena_copy(l->arena, party->institution),
                                   .keys = arena_new(l->arena, PARTY_KEYS_MAX, sizeof *shown->keys)};
+    const bool ended = former_member(l->who->node->ledger, party->institution);
     for (size_t i = 0; i < party->key_count && shown->key_count < PARTY_KEYS_MAX; i++) {
-        if (ledger_key_valid(&party->keys[i], l->now_ns)) {
+        if (!ended && ledger_key_valid(&party->keys[i], l->now_ns)) {
             shown->keys[shown->key_count++] = held_of(&party->keys[i]);
         }
     }

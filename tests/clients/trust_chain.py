@@ -73,9 +73,9 @@ class Operators:
         key = f"{i}/keys/governance.key"
         self.run("key", "new", f"ledger.{i}", "--out", f"{key}.new")
         self.run("key", "add", f"ledger.{i}", "--key", f"{key}.new.pub", "--as", i)
-        self.run("key", "revoke", f"ledger.{i}", "--key", f"{key}.pub", "--as", i)
         os.rename(key, f"{key}.revoked")
         os.rename(f"{key}.new", key)
+        self.run("key", "revoke", f"ledger.{i}", "--key", f"{key}.pub", "--as", i)
 
     def use_ca(self, ca):
         self.ca = ca

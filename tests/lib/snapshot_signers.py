@@ -37,6 +37,8 @@ def rotate_head_key(bench, name):
     keys = bench.lab.path(name, "next")
     bench.run("node", "keygen", name, "--institution-dir", bench.lab.path(name, "keys"),
               "--dir", keys, "--host", "127.0.0.1")
+    bench.wait_well()
+    pay(bench, "--receipt", f"{keys}/receipt")  # so the last change of keys is cosigned
     bench.run("node", "update", name, "--head-key", f"{keys}/head.key.pub")
     pay(bench, "--receipt", f"{keys}/receipt", "--node", name)
     stop(bench, name, how=signal.SIGTERM)

@@ -58,7 +58,7 @@ static err follow(struct session *s, uint64_t height, uint64_t seconds)
                      (const char *)p->why.data);
         }
         if (strcmp(now, last) != 0 && now[0] != '\0') {
-            fprintf(stderr, "waiting: %s\n", now);
+            report_progress("waiting: %s", now);
             memcpy(last, now, sizeof last);
         }
         arena_reset(&s->arena);
@@ -202,10 +202,10 @@ const struct command NODE_UPDATE = {
     1,
     1,
     "Change a node's addresses or rotate its keys\n\n"
-    "A new key is valid alongside the current one. Registering a third key revokes\n"
-    "the older of the two. A new address is tested: the command warns if nothing\n"
-    "listens there, and a wrong peer address raises the alarm address-unreachable.\n"
-    "To revoke a stolen key at once, use `node replace`.",
+    "A new key revokes the previous one, whose earlier signatures stay valid. The\n"
+    "node takes no part until the new key is installed, so the change is refused\n"
+    "unless the other voters form a quorum. A new address is tested, and a wrong peer\n"
+    "address raises the alarm address-unreachable.",
     NODE_OPTIONS,
     "  concordat node update 2 --peer 10.0.0.12:7102\n"
     "  concordat node update 2 --certificate new/node.crt\n",

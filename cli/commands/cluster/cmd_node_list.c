@@ -132,6 +132,17 @@ static const struct option LIST_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+/* A node tells its table as far as it has applied blocks, and one whose key was rotated may have
+ * missed just that. A linearizable read moves the session to a node that is current. */
+static void seek_current_node(struct session *s)
+{
+    struct bytes answer;
+    get_policy_request_encode(&(struct get_policy_request){0}, &s->request);
+    if (failed(session_ask(s, METHOD_GET_POLICY, &answer))) {
+        report_warning("no quorum confirms that this table is the latest: %s", s->why.text);
+    }
+}
+
 static int run_list(const struct given *g)
 {
     struct session s;
@@ -141,6 +152,9 @@ static int run_list(const struct given *g)
         return code;
     }
     bool bootstrap = given_has(g, "bootstrap");
+    if (bootstrap && !given_has(g, "node")) {
+        seek_current_node(&s);
+    }
     err e = node_table_ask(&s, given_has(g, "ever") && !bootstrap, &r);
     if (failed(e)) {
         return session_fail(&s, e);

@@ -184,10 +184,8 @@ const struct command INSTITUTION_REMOVE = {
     1,
     "Permanently remove an institution\n\n"
     "Remove its nodes first (`concordat node remove`). At least three institutions\n"
-    "must remain. Its governance and officer keys become invalid, and its clients are\n"
-    "refused.\n\n"
-    "Warning: this does not revoke its parties' keys. Have it revoke them first\n"
-    "(`concordat key revoke`), or their requests will still be accepted.",
+    "must remain. Its certificates and the keys of its officers and parties become\n"
+    "invalid. `concordat party assign` lets its people keep their accounts.",
     REMOVE_OPTIONS,
     "  concordat institution remove sigra\n",
     run_remove};

@@ -1,5 +1,4 @@
-/* concordat party add, key add, key revoke: who may sign, registered by an officer. client revoke:
- * who is let in no more. */
+/* concordat party add, key add, key revoke: who may sign, registered by an officer. */
 #include "cli/commands/commands.h"
 
 #include <string.h>
@@ -7,12 +6,8 @@
 #include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
-#include "cli/genesis/certificates.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/key_options.h"
-#include "crypto/cert.h"
-#include "crypto/public_key.h"
-#include "proto/persons.h"
 #include "rules/rules.h"
 
 static const struct option OPTIONS[] = {
@@ -41,32 +36,7 @@ static const struct option ADD_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* Below level 3 the ledger counts an invalid key as one that remains. A profile that may not list
- * the keys leaves the decision to the ledger. */
-static err check_remaining(struct session *s, const char *party, const uint8_t *revoked)
-{
-    struct keys_reply *r = NULL;
-    struct bytes answer;
-    size_t others = 0;
-    size_t valid = 0;
-    keys_request_encode(&(struct keys_request){bytes_text(party)}, &s->request);
-    if (failed(session_ask(s, METHOD_KEYS, &answer))) {
-        return err_ok();
-    }
-    TRY(keys_reply_decode(answer, &s->arena, &r, &s->why));
-    for (size_t i = 0; i < r->key_count; i++) {
-        if (memcmp(r->keys[i].public_key, revoked, SIGN_PUBLIC_SIZE) != 0) {
-            others++;
-            valid += public_key_valid(r->keys[i].public_key);
-        }
-    }
-    return others == 0 || valid > 0
-               ? err_ok()
-               : err_fail(&s->why, ERR_INVALID,
-                          "this is the last valid governance key of %s: add another first", party);
-}
-
-/* Signing with another key proves that one remains; a key that revokes itself proves nothing. */
+/* Only a signature with another key proves that the institution keeps one that works. */
 static err revoke_governance_key(struct session *s, const uint8_t *key, const struct buf *args,
                                  int *ret_code)
 {
@@ -77,17 +47,16 @@ static err revoke_governance_key(struct session *s, const uint8_t *key, const st
     struct signers signers = {.count = 0};
     struct body body;
     uint8_t own[SIGN_PUBLIC_SIZE];
-    TRY(check_remaining(s, party, key));
     TRY(signers_add_party(&signers, &s->profile, party, &s->why));
     sign_key_public(signers.list[0].key, own);
     govern_body(&s->profile, &event, party, &body);
-    const err e = govern_submit(s, &body, &signers, ret_code);
-    if (!failed(e) && *ret_code == EXIT_DONE && memcmp(own, key, sizeof own) == 0) {
-        report_warning("the revoked key signed this request, so no remaining key of %s "
-                       "has proved that it works. Put one into the profile and test it; if all are "
-                       "lost, the other institutions can vote `keys_restore`",
-                       party);
-    }
+    const err e = memcmp(own, key, sizeof own) != 0
+                      ? govern_submit(s, &body, &signers, ret_code)
+                      : err_fail(&s->why, ERR_DENIED,
+                                 "this key of %s would sign its own revocation, which could leave "
+                                 "none that works; add the next one first, and put it into the "
+                                 "profile",
+                                 party);
     signers_done(&signers);
     return e;
 }
@@ -186,71 +155,6 @@ const struct command PARTY_CLOSE = {
     "  concordat party close lea.martin --as ville.officer\n",
     run_party_close};
 
-/* ---- certificates of clients ---- */
-
-/* The ledger also accepts a revocation by another institution, which has no effect. */
-static void mark_revoked(struct session *s, const char *path, const struct cert_facts *facts)
-{
-    const char *signer = govern_party(&s->profile, given_value(s->given, "as"));
-    const char *issuer = arena_printf(&s->arena, "ledger.%s.", facts->identity.institution);
-    if (!bytes_has_prefix(bytes_text(arena_printf(&s->arena, "%s.", signer)), bytes_text(issuer))) {
-        report_warning("%s stays valid: only its issuer can revoke it", path);
-    } else if (failed(certificate_mark_revoked(path, &s->why))) {
-        report_warning("delete %s, or a renewal makes its key valid again: %s", path, s->why.text);
-    }
-}
-
-static int run_client_revoke(const struct given *g)
-{
-    struct session s;
-    struct buf args;
-    struct cert_facts facts;
-    struct errtext why;
-    if (given_value(g, "as") == NULL) {
-        return complain(EXIT_USAGE, "certificate revoke needs --as OFFICER");
-    }
-    err e = certificate_facts(g->arguments[0], &facts, &why);
-    if (failed(e)) {
-        return complain_err(e, &why);
-    }
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    buf_init(&args, ARGS_BYTES_MAX);
-    rules_args_put_octets(&args, "certificate", bytes_of(facts.fingerprint, SHA256_SIZE));
-    e = govern_act(&s, "certificate_revoke", &args, &code);
-    if (!failed(e) && code == EXIT_DONE && facts.has_identity) {
-        mark_revoked(&s, g->arguments[0], &facts);
-    }
-    buf_done(&args);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
-}
-
-static const struct option REVOKE_OPTIONS[] = {
-    {"as", "OFFICER",
-     "signer: an officer in the profile (ville.anna) or an institution\n"
-     "(ville)",
-     false},
-    SESSION_OPTIONS,
-    {NULL, NULL, NULL, false},
-};
-
-const struct command CLIENT_REVOKE = {
-    "certificate revoke",
-    "CERTIFICATE",
-    1,
-    1,
-    "Revoke a client or officer certificate\n\n"
-    "Must be signed by an officer of the issuing institution. From the next block,\n"
-    "all nodes refuse the certificate and close its connections. Requires feature\n"
-    "level 2. Other certificates for the same key, from before or after a renewal,\n"
-    "stay valid. The command writes CERTIFICATE.revoked, so that this file is not\n"
-    "renewed. To revoke a signing key, use `concordat key revoke`.",
-    REVOKE_OPTIONS,
-    "  concordat certificate revoke laptop.crt --as energie.officer\n",
-    run_client_revoke};
-
 const struct command PARTY_ADD = {
     "party add",
     "PARTY",
@@ -283,9 +187,8 @@ const struct command KEY_REVOKE = {
     1,
     1,
     "Revoke a party's key, effective from the next block\n\n"
-    "Sign the revocation of a governance key with its successor, which proves that\n"
-    "the successor works. From feature level 3, keys of an institution that has left\n"
-    "are revoked with `concordat proposal new action key_revoke`.",
+    "The revocation of a governance key must be signed with another one, which proves\n"
+    "that the institution keeps a key that works.",
     OPTIONS,
     "  concordat key revoke enedis --key old.key.pub --as energie.officer\n",
     run_key_revoke};

@@ -3,9 +3,10 @@
 
 #include <errno.h>
 #include <fts.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -30,6 +31,11 @@ struct renewal {
     uint64_t days;
     size_t found, failures;
 };
+
+static const char *first_dir(const struct given *g)
+{
+    return g->argument_count > 0 ? g->arguments[0] : "founding";
+}
 
 static void ignore_file(const char *what, const char *path)
 {
@@ -98,8 +104,7 @@ static void visit(struct renewal *r, const FTSENT *file)
     }
     r->found++;
     if (given_has(r->given, "dry-run")) {
-        const err e = certificate_check_not_revoked(file->fts_path, &why);
-        print_certificate(r, file->fts_path, &facts, err_is(e, ERR_DENIED) ? "revoked" : "-");
+        print_certificate(r, file->fts_path, &facts, "-");
     } else if (failed(renew(r, file, &facts.identity, &why))) {
         print_certificate(r, file->fts_path, &facts, "failed");
         complain(EXIT_REFUSED, "%s: %s", file->fts_path, why.text);
@@ -109,16 +114,47 @@ static void visit(struct renewal *r, const FTSENT *file)
     }
 }
 
-/* A link may lead out of the folders that were named, so it is not followed. */
+static bool is_inside(const char *real, const char *dir)
+{
+    char top[PATH_MAX];
+    if (realpath(dir, top) == NULL) {
+        return false;
+    }
+    const size_t size = strlen(top);
+    return strncmp(real, top, size) == 0 && (real[size] == '/' || real[size] == '\0');
+}
+
+static bool is_searched(const struct renewal *r, const char *path)
+{
+    const struct given *g = r->given;
+    char real[PATH_MAX];
+    bool found = realpath(path, real) == NULL || is_inside(real, first_dir(g));
+    for (size_t i = 1; i < g->argument_count && !found; i++) {
+        found = is_inside(real, g->arguments[i]);
+    }
+    return found;
+}
+
+/* A link may lead out of the folders that were named. Nothing is changed there, so each certificate
+ * behind it is left out. */
 static void report_link(const struct renewal *r, const FTSENT *link)
 {
-    struct stat target;
-    struct cert_facts facts;
-    const bool is_folder = stat(link->fts_path, &target) == 0 && S_ISDIR(target.st_mode);
-    if (is_folder || is_own_certificate(r, link, &facts)) {
-        report_warning("%s is a symbolic link, and is skipped; renew its target where it is stored",
-                       link->fts_path);
+    char *const roots[] = {link->fts_path, NULL};
+    FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+    if (tree == NULL) {
+        report_error("%s: %s", link->fts_path, strerror(errno));
+        return;
     }
+    for (const FTSENT *file = fts_read(tree); file != NULL; file = fts_read(tree)) {
+        struct cert_facts facts;
+        if (file->fts_info == FTS_F && is_own_certificate(r, file, &facts) &&
+            !is_searched(r, file->fts_path)) {
+            report_error("%s is behind a symbolic link, and is not renewed; also name the folder "
+                         "in which it is stored",
+                         file->fts_path);
+        }
+    }
+    fts_close(tree);
 }
 
 static int by_name(const FTSENT **a, const FTSENT **b)
@@ -152,7 +188,7 @@ static int run(const struct given *g)
 {
     struct renewal r = {.given = g, .days = CERTIFICATE_DAYS};
     struct errtext why;
-    const char *first = g->argument_count > 0 ? g->arguments[0] : "founding";
+    const char *first = first_dir(g);
     const char *ca = given_value(g, "institution-dir");
     if (!given_number(g, "days", 1, CERTIFICATE_DAYS_MAX, &r.days)) {
         return EXIT_USAGE;
@@ -182,9 +218,7 @@ const struct command CERTIFICATE_RENEW = {
     "Renew all of an institution's certificates\n\n"
     "Searches each DIR, by default `founding`, for certificates of nodes, clients and\n"
     "officers. They keep their keys, hosts and parties. Then install them where they\n"
-    "are used, and reload those services. It asks no node, and refuses a revoked\n"
-    "certificate only if `certificate revoke` was given that very file. Delete all\n"
-    "other copies first, because a renewal would make their key valid again.",
+    "are used, and reload those services. A revoked key stays revoked.",
     OPTIONS,
     "  concordat certificate renew --dry-run\n"
     "  concordat certificate renew founding staff\n"

@@ -3,6 +3,7 @@ receipts from before are worth."""
 import fcntl
 import json
 import os
+import shutil
 import subprocess
 
 import harness
@@ -140,6 +141,27 @@ def clean_up(bench, stale):
     equal([name for name in os.listdir(backups) if name[0].isdigit()], [], "and are gone")
 
 
+def take_over(bench):
+    """The party of the institution that has left keeps its name, with another key."""
+    home, person = bench.nodes[0], os.path.join(bench.folder, "person")
+    key = bench.json("party", "write-profile", "sigra.meters", "--dir", person)["key"]
+
+    def signs_in(code):
+        return bench.run("key", "list", "sigra.meters", profile=f"{person}/profile.json", code=code)
+
+    shutil.copy(bench.made[:-4], key)
+    check("has left the ledger" in signs_in(1).stderr, "its party opens no session")
+    request = os.path.join(bench.folder, "assign.request")
+    bench.run("party", "assign", "sigra.meters", "sigra.lea", "--institution", home,
+              "--out", request)
+    check("sigra.lea" in bench.run("request", "sign", request).stdout, "a signer sees each name")
+    equal(bench.run("submit", request).stdout.count("accepted"), 2, "two names are taken over")
+    check("was revoked" in signs_in(1).stderr, "without the keys that it had registered")
+    bench.run("key", "new", "sigra.meters", "--out", key, "--force")
+    bench.run("key", "add", "sigra.meters", "--key", key + ".pub", "--as", home)
+    signs_in(0)
+
+
 def leave(bench):
     early = bench.run("institution", "remove", NEW, code=1)
     check("first remove it" in early.stdout, f"its node goes first: {early.stdout.strip()}")
@@ -148,6 +170,7 @@ def leave(bench):
     clean_up(bench, stale)
     said = bench.run("party", "add", "late", "--key", bench.made, "--as", NEW, code=1)
     check("has left" in said.stdout, "then its keys count no more")
+    take_over(bench)
     last = bench.run("institution", "remove", bench.nodes[0], code=1)
     check("3 are needed" in last.stdout, "three institutions stay")
 

@@ -28,7 +28,7 @@ def commands_catch_key_mistakes(bench, api):
     # Level 2 accepts it from a program.
     with api.Ledger(bench.lab.profile, as_="ledger.ville") as ledger:
         ledger.submit("ledger", "key_add", party="ledger.ville", key=OFF_CURVE)
-    check("last valid governance key" in revoke_own_key(bench, "ville", code=2).stderr,
+    check("its own revocation" in revoke_own_key(bench, "ville", code=1).stderr,
           "an invalid key does not count as one that remains")
     bench.run("key", "revoke", "ledger.ville", "--key", INVALID, "--as", "ville")
 
@@ -38,12 +38,12 @@ def revoke_own_key(bench, name, code=0):
                      bench.lab.path(name, "keys", "governance.key.pub"), code=code)
 
 
-def an_untested_successor_is_reported(bench):
+def an_untested_successor_is_refused(bench):
     key = bench.lab.path("successor.key")
     bench.run("key", "new", "successor", "--out", key)
     bench.run("key", "add", "ledger.social", "--key", key + ".pub", "--as", "social")
-    check("has proved that it works" in revoke_own_key(bench, "social").stderr,
-          "a governance key that revokes itself gets a warning")
+    check("its own revocation" in revoke_own_key(bench, "social", code=1).stderr,
+          "nor does one that has never signed")
 
 
 def set_timers(bench, api, count):
@@ -120,7 +120,7 @@ def test(bench, _args):
     payments_pass_a_backlog(bench, api, clock, 12004)
     bench.raise_to_current()
     one_vote_erases_a_list(bench, positions)
-    an_untested_successor_is_reported(bench)
+    an_untested_successor_is_refused(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"],
           "an audit replays all of it")
 

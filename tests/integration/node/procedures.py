@@ -138,11 +138,9 @@ class Sequence:
             keys = replace(node, folder=self.ledger.new_path("keys"))
             self.ledger.certify(owner, keys)
             self.ledger.decide(self.majority(), "node", "update", node.name, *keys.key_options())
-            # As in the guide, a read makes sure that the node itself has applied the change.
-            self.ledger.run("ledger", "get-policy", "--node", node.name, profile=owner.profile)
             node.stop()
             shutil.copytree(keys.folder, node.folder, dirs_exist_ok=True)
-            self.ledger.start(node)
+            self.ledger.join(node, owner.profile)  # it may have missed the decision
             self.ledger.wait_healthy()
         return ", ".join(owner.node.name for owner in owners)
 
@@ -154,11 +152,12 @@ class Sequence:
         signer = f"{owner.name}.clerk" if party == PARTY else owner.name
         new = self.ledger.new_path("key")
         self.ledger.run("key", "new", party, "--out", new)
-        for verb, path in (("add", new), ("revoke", key)):
-            self.ledger.run("key", verb, party, "--key", f"{path}.pub", "--as", signer,
-                            profile=owner.profile)
+        options = ("--as", signer, "--profile", owner.profile)
+        self.ledger.run("key", "add", party, "--key", f"{new}.pub", *options)
+        old = shutil.copy(f"{key}.pub", self.ledger.new_path("old"))
         for suffix in ("", ".pub"):
             shutil.move(f"{new}{suffix}", f"{key}{suffix}")
+        self.ledger.run("key", "revoke", party, "--key", old, *options)
         self.backup = None  # it knows only the key that is now gone
         return party
 

@@ -68,22 +68,23 @@ def stale_backup(case):
     folder = case.path("stale")
     taken = case.backup("new", folder, *case.config(case.bench.nodes[1]), "--json")
     current = json.loads(taken.stdout)
-    done = case.backup("new", folder, *case.config(), "--keep", "1", "--json")
+    done = case.backup("new", folder, *case.config(), "--keep", "1", "--json", code=1)
     stale = json.loads(done.stdout)
     check("is stale: its last block is 0 h" in done.stderr,
           f"a stopped node is backed up, with its age: {done.stderr.strip()}")
     check(stale["stale"] and not current["stale"], "--json marks it as stale")
-    case.backup("new", folder, *case.config(), "--keep", "1", "--allow-stale")
+    case.backup("new", folder, *case.config(), "--keep", "1", code=1)
     listed = json.loads(case.backup("list", folder, "--json").stdout)["backups"]
     check([b["height"] for b in listed] == [current["height"], stale["height"]],
           "it displaces a stale backup, but not one that reaches further")
     check(listed[1]["current_at"] == listed[1]["time"], "it is dated by its last block")
     case.backup("verify", folder)
-    said = case.backup("new", case.backups, "--data", case.data, "--node", "removed",
-                       "--require-current", code=1).stderr
-    check("is stale" in said and os.listdir(case.backups) == ["lock"],
-          "--require-current keeps nothing, also of a node that the profile no longer lists")
-    case.backup("new", case.backups, *case.config(), "--require-current", "--allow-stale", code=2)
+    said = case.backup("new", folder, "--data", case.data, "--node", "removed", code=1).stderr
+    check("is stale" in said, "so is one of a node that the profile no longer lists")
+    alone = subprocess.run([case.bench.cli, "backup", "new", folder, "--data", case.data],
+                           env={}, capture_output=True, text=True, check=False)
+    check(alone.returncode == 1 and "cannot check" in alone.stderr and "height" in alone.stdout,
+          "one that nobody confirms is kept, and is no success")
 
 
 def damaged_log(case):
@@ -175,8 +176,14 @@ def rekeyed_while_stopped(case):
     bench.kill(node, signal.SIGTERM)
     bench.run("node", "keygen", node, "--institution-dir", bench.lab.path(node, "keys"), "--dir",
               keys, "--host", "127.0.0.1")
+    receipt = case.path("before-rotation.receipt")
+    pay(bench, "before-rotation", "--receipt", receipt)
+    before = {one["name"]: one for one in bench.json("node", "list")["nodes"]}[node]
     bench.run("node", "update", node, "--certificate", f"{keys}/node.crt", "--head-key",
               f"{keys}/head.key.pub")
+    listed = bench.run("node", "list", "--json").stdout
+    check(before["transport_key"] not in listed and before["head_key"] not in listed,
+          "new keys end the previous ones")
     shutil.copytree(keys, bench.lab.path(node, "node2"), dirs_exist_ok=True)
     check("node list --bootstrap" in case.concordatd(node=node).stderr,
           "a node that missed the change of its keys names the remedy")
@@ -185,6 +192,9 @@ def rekeyed_while_stopped(case):
         f.write(f"bootstrap: {case.path('nodes.txt')}\n")
     bench.start(node)
     bench.wait_level()
+    bench.run("ledger", "get-policy", "--out", case.path("rotated.policy"))
+    for earlier in receipt, case.path("first.receipt"):
+        bench.run("receipt", "verify", earlier, "--policy", case.path("rotated.policy"))
 
 
 def main(bench, _args):
@@ -193,7 +203,7 @@ def main(bench, _args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     case = Case(bench)
     case.backup("new", case.path("early"), *case.config())
-    pay(bench, "before-snapshot")
+    pay(bench, "before-snapshot", "--receipt", case.path("first.receipt"))
     pay(bench, PERSON)
     take_snapshot(case)
     pay(bench, "after-snapshot", "--node", case.node)

@@ -1,12 +1,13 @@
 """A returning node installs a snapshot by its stored signatures while a signer is down."""
 import pathlib
+import shutil
+import signal
 import time
 
 import harness
 import membership
 from harness import check, wait_for
-from snapshot_signers import (COMPACTED, INSTALLED, note_of, pay, rotate_head_key, signers, start,
-                              stop)
+from snapshot_signers import COMPACTED, INSTALLED, note_of, pay, signers, start, stop
 
 INTERVAL = 1 << 16
 
@@ -83,12 +84,23 @@ def missed_changes(bench):
     stop(bench, c)
     standby = membership.Machine(bench, b, f"{b}.2")
     bench.run("node", "add", standby.name, "--institution", b, *standby.said())
-    rotate_head_key(bench, b)
-    erase(bench, [a, b])
+    pay(bench, "--receipt", f"{bench.folder}/receipt")
+    standby.start()
+    bench.wait_log(standby.name, INSTALLED, 60)
+    unknown = f"{bench.folder}/unknown.key"
+    bench.run("key", "new", "head", "--out", unknown)
+    said = bench.run("node", "update", b, "--head-key", f"{unknown}.pub", "--deadline=3",
+                     code=(1, 3)).stderr
+    check("QUORUM_AT_RISK" in said, "no key is rotated while another voter is down")
+    stop(bench, b, how=signal.SIGTERM)
+    shutil.copy(unknown, bench.lab.path(b, "node", "head.key"))  # only the standby signs for b
+    start(bench, b)
+    erase(bench, [a, standby.name])
+    wait_for(lambda: len(signers(bench, a)) == 2, "the standby's signature")
     stop(bench, b)
     returns(bench, c, "a node installs a snapshot that is signed with a key it has never seen")
-    check(bench.log(c).count("verified the change of keys") == 2,
-          "it has followed the chain of trust through the added node and the key rotation")
+    check(bench.log(c).count("verified the change of keys") == 1,
+          "it has followed the chain of trust through the added node")
 
 
 def main(bench, _args):

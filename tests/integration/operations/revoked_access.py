@@ -16,14 +16,14 @@ from harness import check, note
 SECONDS = 8
 
 
-def certify(bench, name, seconds):
+def certify(bench, name, seconds, key=None):
     """A client of energie, certified for so long: credentials, and the certificate's file."""
     def read(*path):
         with open(bench.lab.path(*path), "rb") as f:
             return f.read()
     ca = x509.load_pem_x509_certificate(read("energie", "keys", "ca.crt"))
     ca_key = serialization.load_pem_private_key(read("energie", "keys", "ca.key"), None)
-    key, now = ec.generate_private_key(ec.SECP256R1()), datetime.datetime.utcnow()
+    key, now = key or ec.generate_private_key(ec.SECP256R1()), datetime.datetime.utcnow()
     with open(bench.lab.profile, encoding="utf-8") as f:
         profile = json.load(f)
     identity = f"concordat://{profile['origin']}/energie/client/{name}"
@@ -77,7 +77,7 @@ def keys_change(bench):
            "governance": bench.lab.path("ville", "keys", "governance.key.pub")}
     last = bench.run("key", "revoke", "ledger.ville", "--key", old["governance"], "--as", "ville",
                      code=1)
-    check("add the next one first" in last.stdout, "the last governance key stays")
+    check("add the next one first" in last.stderr, "the last governance key stays")
     bench.run("key", "add", "ledger.ville.officer", "--key", new["officer2"] + ".pub",
               "--as", "ville")
     bench.run("key", "revoke", "ledger.ville.officer", "--key", old["officer"], "--as", "ville")
@@ -96,13 +96,20 @@ def main(bench, args):
     soon, _ = certify(bench, "short", SECONDS)
     opened = lines(access, soon)
     check_cut(opened, SECONDS + 30, "a certificate has ended")
-    stolen, path = certify(bench, "laptop", 86400)
-    opened = lines(access, stolen)
-    other = bench.run("certificate", "revoke", path, "--as", "ville.officer")
-    check("accepted" in other.stdout, "another institution's officer revokes only his own")
-    lines(access, stolen)
-    bench.run("certificate", "revoke", path, "--as", "energie.officer")
-    check_cut(opened, 30, "a certificate was revoked")
+    key = ec.generate_private_key(ec.SECP256R1())
+    stolen, earlier = certify(bench, "laptop", 86400, key)
+    renewed, path = certify(bench, "renewed", 2 * 86400, key)
+    opened = lines(access, stolen) + lines(access, renewed)
+    size = bench.size()
+    for file, signer, words in ((path, "ville", "only energie can revoke"),
+                                (bench.lab.path("ville", "node", "node.crt"), "ville", "a node's"),
+                                (bench.lab.path("ville", "keys", "ca.crt"), "ville", "ca revoke")):
+        said = bench.run("certificate", "revoke", file, "--as", f"{signer}.officer", code=(1, 2))
+        check(words in said.stderr and bench.size() == size, f"nothing is recorded: {words}")
+    said = bench.run("certificate", "revoke", path, "--as", "energie.officer").stderr
+    check(f"{earlier} (client laptop) has the same key" in said, "the other certificate is named")
+    check_cut(opened, 30, "a renewed certificate was revoked, and its predecessor with it")
+    check_cut([lab_client.Line(access, node) for node in access.nodes], 30, "nor on a new one")
     keys_change(bench)
     bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit finds nothing wrong")

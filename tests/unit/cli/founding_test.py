@@ -173,7 +173,15 @@ def contracts_are_tried(folder):
           f"a contract that does not compile is refused, with its place: {said}")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:
         f.write(WRONG)
-    check("no node will start" in create(folder, "bad.bin"), "one whose example fails is told")
+    check("example" in create(folder, "bad.bin", code=2)
+          and not os.path.exists(f"{folder}/bad.bin"), "so is one whose example fails")
+    os.makedirs(f"{folder}/twice")
+    spec = description(f"{folder}/twice")
+    spec["nodes"][1]["peer"] = spec["nodes"][0]["peer"]
+    with open(f"{folder}/twice/genesis.json", "w", encoding="utf-8") as f:
+        json.dump(spec, f)
+    check("is the address of both" in create(f"{folder}/twice", "bad.bin", code=2),
+          "and a document in which two nodes have one address")
 
 
 def shown(folder):
@@ -303,7 +311,10 @@ def finished_again(home, finish):
     os.symlink("../founding/node/node.crt", f"{home}/links/node.crt")
     os.symlink("../founding/node", f"{home}/links/folder")
     said = run("certificate", "renew", "links", "--institution-dir=ca-2", cwd=home, code=2)
-    check(said.count("is a symbolic link, and is skipped") == 2, "skipped links are named")
+    check(said.count("is behind a symbolic link") == 3, "skipped certificates are named")
+    check("symbolic link" not in run("certificate", "renew", "links", "founding",
+                                     "--institution-dir=ca-2", cwd=home),
+          "unless their folder is renewed too")
     finish = [*finish, "--gateway", "https://ville.example"]
     check("copy the current one" in run(*finish, cwd=home, code=2), "a missing CA is named")
     os.rename(f"{home}/ca-2", f"{home}/founding/ca-2")

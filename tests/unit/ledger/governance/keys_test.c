@@ -196,6 +196,44 @@ static void test_a_majority_revokes_keys_of_a_former_member(void **state)
     decide_by_three("key_revoke", &args);
 }
 
+static enum reason mill_signs(enum world_key key, unsigned number)
+{
+    struct plan plan = {.on_behalf = "mill", .signers = {key}, .signer_count = 1};
+    plan.actions[0] = (struct action){"transfer.roquefort", "pay", NULL, bytes_text("")};
+    plan.id = (uint8_t)number;
+    return world_admit(&w, world_envelope(&w, &plan)).refusal.reason;
+}
+
+static void test_a_former_members_parties_sign_no_more(void **state)
+{
+    (void)state;
+    struct buf args;
+    council_open(&w, 5);
+    const struct bytes mill = world_args_key(&w, "mill", KEY_SPARE + 9);
+    assert_string_equal(
+        act(KEY_SPARE, "ledger.nord", (struct action){"ledger", "party_add", NULL, mill}), "");
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_int(&args, "node", 4);
+    decide_by_three("node_remove", &args);
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "institution", bytes_text("nord"));
+    decide_by_three("institution_remove", &args);
+    for (uint32_t level = 3; level <= 5; level++) {
+        council_raise(&w, level);
+    }
+    assert_int_equal(mill_signs(KEY_SPARE + 9, 1), REASON_NONE);
+
+    council_raise(&w, 6);
+    assert_int_equal(mill_signs(KEY_SPARE + 9, 2), REASON_KEY_REVOKED);
+    buf_init(&args, ARGS_BYTES_MAX);
+    rules_args_put_text(&args, "party", bytes_text("mill"));
+    rules_args_put_text(&args, "institution", bytes_text("ville"));
+    decide_by_three("name_assign", &args);
+    assert_int_equal(mill_signs(KEY_SPARE + 9, 3), REASON_KEY_REVOKED);
+    assert_string_equal(as_ville("key_add", world_args_key(&w, "mill", KEY_SPARE + 8)), "");
+    assert_int_equal(mill_signs(KEY_SPARE + 8, 4), REASON_NONE);
+}
+
 /* Somebody enters a name by an `anyone` event; then the city tries to register it. */
 static const char *note_and_register(enum world_key signer, const char *party, unsigned number)
 {
@@ -234,6 +272,7 @@ int main(void)
         cmocka_unit_test_teardown(test_two_libraries_agree_on_valid_keys, down),
         cmocka_unit_test_teardown(test_invalid_keys, down),
         cmocka_unit_test_teardown(test_a_majority_revokes_keys_of_a_former_member, down),
+        cmocka_unit_test_teardown(test_a_former_members_parties_sign_no_more, down),
         cmocka_unit_test_teardown(test_a_header_party_reserves_names, down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
