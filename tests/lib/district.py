@@ -123,6 +123,8 @@ class District(Town):
         self.register("social", OFFICE, "agency")
         self.do(f"{CITY} {COURT}", MANDATES, "entitle",
                 dict(type="parent", who=CITY, since=day(), until=day(900)))
+        self.do(f"{OFFICE} {CITY}", "care.office", "set_cap",
+                dict(law="Wlz", kind="formal", since=day(-30), rate="99 EUR/h"))
 
     def mandates(self, agent, *holders):
         self.do(CITY, MANDATES, "attest", *(

@@ -23,6 +23,7 @@ struct care {
     const json_t *lines; /* of the last filing */
     json_t *balances;    /* "avail": cents; every family has one account in a case */
     json_t *known;       /* officers that were put there */
+    int proposals;       /* for the last claim */
     char id[96];         /* of the last claim */
 };
 
@@ -229,6 +230,7 @@ static void submit(struct care *x, const json_t *step)
                                         vectors_text(l, "function")));
     }
     put_mandates(x, at);
+    x->proposals = 0;
     if (json_is_true(json_object_get(step, "sampled"))) {
         contract_run_given(&x->c, "sample", json_pack("[s, I]", agreement, no),
                            json_pack("{s:s}", "drawn", at));
@@ -261,9 +263,10 @@ static void review(struct care *x, const json_t *step)
     if (!contract_run_accepted(&x->c)) {
         return;
     }
+    x->proposals++;
     json_t *pay = json_copy((json_t *)(uintptr_t)contract_run_let(&x->c, "pay"));
     event(x, "confirm", vectors_text(step, "at"), vectors_text(json_array_get(two, 1), "person"),
-          json_pack("{s:s, s:o}", "id", x->id, "pay", pay));
+          json_pack("{s:s, s:i, s:o}", "id", x->id, "proposal", x->proposals, "pay", pay));
 }
 
 /* ---- what came out ---- */

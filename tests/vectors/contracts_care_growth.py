@@ -28,6 +28,7 @@ def event(name, by, on, **args):
 
 def weekly_claims():
     before = END + timedelta(7)
+    yield given("cap", ["Wlz", "formal", START], rate="25 EUR/h")
     yield given("agreement", ["A"], holder="noa", caregiver="els", kind="formal", rate="25 EUR/h",
                 functions=["care"], top_up=False, **{"from": START})
     for no, monday in enumerate(every(7)):
@@ -40,13 +41,14 @@ def weekly_claims():
                 lines=[{"day": END, "minutes": 60, "rate": "25 EUR/h", "care": "care"}])
 
 
-def failed_transfers(count):
+def failed_transfers(count, **seen):
     """A claim is lowered after so many transfers of it have failed."""
     before = START + timedelta(7)
 
     def lines(minutes):
         return [{"day": START, "minutes": minutes, "rate": "25 EUR/h", "care": "care"}]
 
+    yield given("cap", ["Wlz", "formal", START], rate="25 EUR/h")
     yield given("agreement", ["A"], holder="noa", caregiver="els", kind="formal", rate="25 EUR/h",
                 functions=["care"], top_up=False, **{"from": START})
     for officer, institution in ("z", OFFICE), ("g", CITY):
@@ -59,7 +61,7 @@ def failed_transfers(count):
         yield event("bank_order", [PAYER], before, batch=batch, way="pay", due=before, whom=["els"])
         yield event("bank_withdraw", [PAYER], before, batch=batch, who="els")
     yield event("correct_claim", ["z"], before, id="A/1/1", no=1, lines=lines(60), grounds="Less")
-    yield event("confirm_correction", ["g"], before, id="A/1/1", no=1, after="25 EUR")
+    yield event("confirm_correction", ["g"], before, id="A/1/1", no=1, after="25 EUR", **seen)
 
 
 def six_recoveries_a_month():
@@ -100,9 +102,9 @@ def is_accepted(path, lines):
 
 
 def check_failed_transfers():
-    last = results_of(CONTRACTS / "care.rules", failed_transfers(1727))[-1]
+    last = results_of(CONTRACTS / "care.rules", failed_transfers(1727, proposal=1))[-1]
     assert last["outcome"]["end"] == "accepted" and "recoverable" not in str(last["effects"]), last
-    last = results_of(CONTRACTS / "care.rules", failed_transfers(1728))[-1]
+    last = results_of(CONTRACTS / "care.rules", failed_transfers(1728, proposal=1))[-1]
     assert "too many failed transfers" in last["outcome"]["why"], last
     last = results_of(CONTRACTS / "released/0.4/care.rules", failed_transfers(2))[-1]
     assert "recoverable" in str(last["effects"]), last

@@ -24,8 +24,9 @@ START, YEARS = date(2030, 1, 1), 6
 NO_FLOOR = "0001-01-01"
 # Floors, holds, sweeps, and the rows of other contracts.
 NO_CASE = re.compile("swept_|retention_|legal_hold|hold_count|on_hold|former_floor|"
-                     "agreement|earlier|officer|latest|attestation")
-PARTS_OF_CLAIM = {"claim", "filing", "line", "reason", "correction", "report", "overpaid"}
+                     "agreement|earlier|officer|latest|attestation|cap$")
+PARTS_OF_CLAIM = {"claim", "filing", "line", "reason", "correction", "report", "overpaid", "filer",
+                  "last_proposal"}
 
 
 def care_text(with_register):
@@ -66,7 +67,8 @@ def case_of(rows, who):
         return [(key, row) for (other, key), row in rows.items() if other == name]
 
     claims = {key[0]: row for key, row in table("claim")
-              if who in (row["holder"], row["actor"], rows["filing", key]["caregiver"])}
+              if who in (row["holder"], rows["filing", key]["caregiver"],
+                         rows.get(("filer", (*key, "claim")), {}).get("who"))}
     found = {place for place in rows if place[0] in PARTS_OF_CLAIM and place[1][0] in claims}
     found |= {("budget", (claim["budget"],)) for claim in claims.values()}
     found |= {("timesheet", key) for key, row in table("timesheet") if row.get("claim") in claims}
@@ -134,6 +136,7 @@ class Years:
     def begin(self):
         for officer, institution in ("z", OFFICE), ("g", CITY):
             self.give("officer", [officer], of=institution, until="2099-01-01")
+        self.give("cap", ["Wlz", "formal", START], rate="20 EUR/h")
         self.give("latest", [CLIENTS[0], GUARDIAN], id="M")
         self.give("attestation", ["M"], issuer="court", scope="approve", state="active",
                   until="2099-01-01", **{"from": START})
@@ -201,10 +204,17 @@ class Years:
             return
         self.must("correct_claim", "z", **args)
         after = self.keeping.books.rows["draft", (id,)]["after"]
-        self.must("confirm_correction", "g", id=id, no=no, after=after)
+        self.must("confirm_correction", "g", id=id, no=no, proposal=no, after=after)
+        if self.rng.random() < 0.7:
+            self.close_overpayments(id)
         if claim["from"] < self.floor:
             by_holder = claim["from"] >= self.floor_for(claim["holder"])
             self.seen["reopened for the " + ("holder" if by_holder else "caregiver")] += 1
+
+    def close_overpayments(self, only=None):
+        for (id,), row in self.sweeping.rows("overpaid").items():
+            if only in (None, id) and number(row["amount"]) > number(row.get("closed", "0 EUR")):
+                self.must("close_overpayment", PAYER, id=id, amount=row["amount"])
 
     def place_or_lift(self, who):
         if who in self.holds:
@@ -288,6 +298,7 @@ class Years:
             self.pay(who, "paid")
         for who in list(self.holds):
             self.place_or_lift(who)
+        self.close_overpayments()
         self.go(month(12 * (YEARS + 4)))
         self.yearly_run(month(12 * (YEARS + 3)))
         assert {table for table, _ in self.sweeping.cases()} <= {

@@ -34,15 +34,9 @@ EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                                       ("care", "679 bank_returned instead of 1069"),
                                       ("care", "680 bank_withdraw instead of 1072"),
                                       ("care", "176 confirm_split instead of 204")]}
-EXCEPTIONS |= {"0.5/care-recovery.rules: one request holds 715 charge_recovery instead of 716",
-               "0.5/care.rules: one request holds 2973 forget_claim instead of 3681",
-               "0.5/care.rules: one request holds 3310 forget_overpaid instead of 4096"}
+EXCEPTIONS |= {"0.5/care-recovery.rules: one request holds 715 charge_recovery instead of 716"}
 EXCEPTIONS |= {f"0.5/{contract}.rules with the optional lines: one request holds {what}"
                for contract, what in [("community", "129 sweep_member instead of 130"),
-                                      ("care", "2935 forget_claim instead of 3623"),
-                                      ("care", "3263 forget_overpaid instead of 4096"),
-                                      ("care", "229 sweep_claim instead of 270"),
-                                      ("care", "249 sweep_overpaid instead of 297"),
                                       ("mandates", "3343 sweep_death instead of 3424")]}
 EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds {what}"
                for release, withdrawn, received in [("0.5", 4096, 778), ("0.6", 757, 763)]
@@ -56,6 +50,22 @@ EXCEPTIONS |= {f"{release}/market.rules: events.pay_in.arguments.ref: now requir
                for release in ("0.1", "0.3", "0.4", "0.5", "0.6")}
 EXCEPTIONS |= {f"{release}/tax.rules: events.waive.arguments.amount: now required"
                for release in ("0.2", "0.3", "0.4", "0.5", "0.6")}
+# A signer names what she has seen, and a verifier the issuer that she trusts.
+EXCEPTIONS |= {f"{release}/{contract}.rules: events.{event}.arguments.{argument}: now required"
+               for contract, event, argument, since in [
+                   ("care", "confirm", "proposal", "0.1"),
+                   ("care", "confirm_correction", "proposal", "0.4"),
+                   ("care", "confirm_split", "proposal", "0.5"),
+                   ("documents", "verify", "issued_by", "0.1")]
+               for release in RELEASES if release >= since}
+# Events that have grown since release 0.6, and how many of them the changelog still promises.
+LOWERED = {"care.rules": {"confirm": 700, "correct_claim": 750, "forget_claim": 2500,
+                          "forget_monthly": 3500, "forget_overpaid": 2500, "object": 900,
+                          "propose": 3000, "recalculate": 170, "split_claim": 750, "withdraw": 3000,
+                          **dict.fromkeys(["sweep_claim", "sweep_credit", "sweep_daily",
+                                           "sweep_monthly", "sweep_overpaid", "sweep_timesheet"],
+                                          200)},
+           "documents.rules": {"agree": 3000, "change": 450, "enter_agreement": 2500}}
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
 # The limits of a request, and the numbers that docs/reference/contracts/README.md promises.
@@ -161,7 +171,8 @@ def check_events_per_request(path: Path) -> Iterator[str]:
                 for release in KEEP_THEIR_EVENTS_PER_REQUEST}
     earlier = {release: variants(file) for release, file in released.items() if file.exists()}
     for variant, now in variants(path).items():
-        baselines = {release: counts[variant] for release, counts in earlier.items()}
+        baselines = {release: counts[variant] | LOWERED.get(path.name, {})
+                     for release, counts in earlier.items()}
         baselines["manual"] = {event: PROMISED_OTHERWISE.get(f"{path.name}: {event}", PROMISED)
                                for event in now}
         for name, baseline in baselines.items():

@@ -3,7 +3,7 @@
 
 Each file of succession/ is a case (contracts_cases.py) with one line {"tick":T,"upgrade":true}.
 Before it the texts of release 0.1 run at level 1; in succession/RELEASE/, those of that release
-at its level. Then every later version is deployed, at level 2 or higher, in the order that the
+at its level. Then every later version is deployed, at the highest level, in the order that the
 manual gives; no row and no balance may change by that.
 With "effective":DAY in that line, the new versions begin then, and earlier timers keep the old one.
 Afterwards the old timers fire and business goes on. Last, all are deployed on an empty ledger.
@@ -23,6 +23,7 @@ from contracts_replay import Contract, ends_wrongly, fits, look_up
 FOUNDED = "2026-01-01T00:00:00Z"
 SUCCESSION = ROOT / "tests/vectors/succession"
 LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3, "0.4": 4, "0.5": 5, "0.6": 5}
+LEVEL = 6  # which the delivered texts need
 CASES = {release: SUCCESSION if release == "0.1" else SUCCESSION / release for release in LEVELS}
 DELIVERED = {path.stem: path for path in sorted((ROOT / "contracts").glob("*.rules"))}
 
@@ -95,8 +96,8 @@ def deploy(ledger: Ledger, path: Path, effective: str | None) -> None:
 def upgrade(ledger: Ledger, contracts: dict[str, Contract], release: str,
             effective: str | None) -> list[str]:
     before = ledger.state(contracts)
-    if release == "0.1":
-        ledger.ask({"raise": 2})
+    for level in range(LEVELS[release] + 1, LEVEL + 1):
+        ledger.ask({"raise": level})
     for name in in_order(list(contracts)):
         for path in successors(name, release):
             deploy(ledger, path, effective)
@@ -157,7 +158,8 @@ def main() -> int:
                 failures += 1
                 print(f"{name}: changed since {release}, but no case in {folder} upgrades it")
     with Ledger(program) as ledger:
-        ledger.ask({"raise": 2})
+        for level in range(2, LEVEL + 1):
+            ledger.ask({"raise": level})
         for name in in_order(list(DELIVERED)):
             ledger.ask({"deploy": str(DELIVERED[name])})
     print(f"contracts_succession: {len(DELIVERED)} contracts, {failures} failures")

@@ -51,7 +51,8 @@ class Contract(Source):
         for rule in self.rules:
             for subject in rule.subjects:
                 self.rules_on[subject].append(rule)
-        self.events = sorted(name for kind, name in self.rules_on if kind == "argument")
+        self.events = sorted({name.partition(".")[0] for kind, name in self.rules_on
+                              if kind == "argument"})
         for text in (self.generator(self.events), self.text):
             d.do(COUNCIL, "ledger", "contract_deploy", dict(text=text))
         self.schema = patiently(d.clerk, "Contracts/Schema", contract=self.name, version=1)
@@ -202,8 +203,10 @@ def watch(c, role, draw):
         if whole or entry.party in role.owned:
             right.append((entry.position, shown, entry.party, args))
         elif shown:
-            opened = c.allows(role, c.item("argument", entry.action, args))
-            right.append((entry.position, shown, "", args if opened else {}))
+            opens_all = c.allows(role, c.item("argument", entry.action, args))
+            opened = {name: value for name, value in args.items() if opens_all
+                      or c.allows(role, c.item("argument", f"{entry.action}.{name}", args))}
+            right.append((entry.position, shown, "", opened))
 
     def ask(reader):
         return [(e.position, parse(e.named_effects or "[]"), e.party,

@@ -7,6 +7,7 @@ from policy_oracle_states import APPROVALS, FORMER_TRUSTEE
 
 # One `to` of an `allow`. It has either party(this) or condition(this, who), or neither: everybody.
 Rule = collections.namedtuple("Rule", "name subjects party condition represents")
+GROUNDS = "correct_claim.id correct_claim.grounds split_claim.id split_claim.grounds recalculate"
 
 
 class World:
@@ -168,8 +169,8 @@ def care_recovery(w, t, h):
     yield ("table bank_write_off bank_lost, emit set_off_made order_waits",
            to(lambda x: x.who, w.mandated), anyone(f.serves_all))
     yield "table set_off_taken", to(h.payer)
-    yield ("table struck, emit objected", to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated),
-           *officers)
+    yield ("table struck, emit objected revision_proposed, argument strike_objection",
+           to(lambda x: t["recovery"][x.ref, ].debtor, w.mandated), *officers)
     yield "table creditor revision", *officers
     yield "table free overdrawn", anyone(f.serves_all), anyone(checks_allowance)
     yield "table free overdrawn", anyone(lambda x, who: f.succeeds(who, t["free"][x.ref, ].funder))
@@ -256,11 +257,13 @@ def care(w, t, h):
     yield ("table referral", anyone(lambda x, who: f.succeeds(who, x.funder)),
            anyone(lambda x, who: f.succeeds(who, x.by)))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid paper letter lowered split_off, account stopped, "
+           "overpaid paper letter lowered split_off filer last_proposal, account stopped, "
            "emit decided overdue objected flagged overpaid reported "
            "declined corrected entered_on_paper claim_split, argument propose confirm withdraw "
-           "object report_mistake decline_report confirm_correction confirm_split",
+           "object report_mistake decline_report confirm_correction confirm_split " + GROUNDS,
            *involved(of_claim))
+    yield "table claim reason", to(lambda x: getattr(x, "holder", None), w.mandated)
+    yield "argument undo_set_off", to(lambda x: t["set_off_sent"][x.no, ].who)
     yield ("argument submit", holder(lambda x: x.budget_id), anyone(f.serves_all),
            officers(lambda x: x.budget_id))
     yield ("table monthly timesheet",
@@ -269,9 +272,10 @@ def care(w, t, h):
            anyone(lambda x, who: handles_agreement(x, who) and handles_days(x, who)))
     yield "table monthly week daily former_claims", anyone(f.serves_all)
     yield ("table draft draft_line split, emit recalculated, "
-           "argument correct_claim split_claim recalculate", anyone(f.serves_all),
+           "argument correct_claim split_claim", anyone(f.serves_all),
            officers(of_claim))
-    yield ("table claim filing line draft draft_line split, emit recalculated",
+    yield ("table claim filing line draft draft_line split last_proposal, emit recalculated, "
+           "argument " + GROUNDS,
            anyone(is_asked_to_take))
     yield "table cost charge advance", *f.readers_of_dues()
     yield "table claim line, emit decided corrected", to(lambda x: t["filing"][x.id, ].caregiver)
@@ -385,7 +389,10 @@ def documents(w, t, h):
     yield "table document", to(caregiver_on_paper)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
     yield "table document act", to(successor)
+    yield ("argument correct_agreement.id correct_agreement.reason amend_agreement.id "
+           "amend_agreement.reason", to(lambda x: t["agreement"][x.id, ].holder, w.mandated))
     yield "emit changed expired", to(lambda x: x.issuer)
+    yield "emit changed, argument change", to(h.court)
     yield "table legal_hold", anyone(lambda x, who: is_funder(who) and who == in_charge(x.by))
     yield f"table {RETENTION}", EVERYBODY
     yield "table document act", to(lambda x: approves(x, h.office) and h.office), to(h.court)
