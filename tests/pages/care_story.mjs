@@ -450,6 +450,7 @@ async function splitClaim([first, second]) {
   await send(first, "45-split");
   await second.go(`#/cases/${CARE}`);
   await second.press("care:event.confirm_split");
+  await second.sees("Nieuw budget vanaf de 15e");
   await second.sees("care:account.spent.out"); // not the sum of both budgets' transfers, which is twice the amount
   await sign(second, "45-split-confirm");
   assert.ok((await balanceOf("spent[B-1045]", OFFICE)) > 0);
@@ -505,10 +506,10 @@ async function corrections(officers, mother) {
   const claimOf = (page, month, name) => page.getByRole("link", { name: `${month} · ${name}` });
   const left = await balanceOf("avail[B-1041]", OFFICE);
   await home(first);
-  await first.sees("Dit waren toch twee zaterdagen?");
-  await expect(first.locator("tr").filter({ hasText: "twee zaterdagen" })).toContainText("Zorggroep De Linde");
+  await expect(first.locator("tr").filter({ hasText: first.t("care:event.decline_report") })).toContainText("Zorggroep De Linde");
   await look(first, "35-reports");
   await first.press("care:event.decline_report");
+  await first.sees("Dit waren toch twee zaterdagen?");
   await first.enter("care:arg.grounds", "Alle zaterdagen kloppen");
   await first.press("forms.check");
   await first.press(first.getByRole("button", { name: first.t("care:event.decline_report") }));
@@ -531,7 +532,9 @@ async function corrections(officers, mother) {
 
   const less = first.t("care.change.less", { amount: euros(24) });
   const claims = await rowsOf(OFFICE, CARE, "claim");
-  const { row } = claims.find((it) => it.row.actor === stage.story.roles["second parent"].party);
+  const filers = await rowsOf(OFFICE, CARE, "filer");
+  const filed = filers.find((it) => it.key[1] === "claim" && it.row.who === stage.story.roles["second parent"].party);
+  const { row } = claims.find((it) => it.key[0] === filed.key[0]);
   await first.go(`#/cases/${CARE}`);
   const listed = first.locator("tr").filter({ hasText: dutch(row.from, { dateStyle: "long" }) });
   const paid = listed.filter({ hasText: "Noor" }).filter({ hasText: euros(Number.parseFloat(row.paid)) });
@@ -545,19 +548,20 @@ async function corrections(officers, mother) {
   for (const [page, other] of [[mother, "Zorggroep De Linde"], [linde, "Noor de Vries"]]) {
     await page.go("#/");
     await page.press(page.getByRole("link", { name: page.t("care.news.corrected", { period: later }) }));
-    for (const text of [more, "Twee uur te weinig ingevuld"]) await page.sees(text);
+    await page.sees(more);
+    if (page === mother) await page.sees("Twee uur te weinig ingevuld");
     await page.sees("care.payout.due", { amount: euros(96) });
     await home(page);
     await look(page, page === mother ? "39-parent" : "39-caregiver");
     if (page === mother) await expect(page.locator(".figure strong")).toHaveText(euros(now));
     await page.press(claimOf(page, earlier, other));
     await page.sees("care.said.corrected");
-    await page.sees("Half uur eerder opgehaald");
+    if (page === mother) await page.sees("Half uur eerder opgehaald");
     await page.sees("care.payout.excess", { amount: euros(24) });
     await look(page, page === mother ? "40-parent-letter" : "40-caregiver-letter");
   }
   await mother.sees(euros(now));
-  await expect(linde.locator("main")).not.toContainText(euros(now));
+  for (const hidden of [euros(now), "Half uur eerder"]) await expect(linde.locator("main")).not.toContainText(hidden);
   await home(mother);
   await mother.press(claimOf(mother, later, "Zorggroep De Linde"));
   await mother.sees("care.report.corrected");

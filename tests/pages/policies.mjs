@@ -30,6 +30,8 @@ async function prepare(stage) {
     send(CITY, MANDATES, "entitle", { who: CITY, ...term() }, { signers: [COURT] });
   await entitle().catch(entitle); // Midnight may have passed.
   const [holder, since, seal] = ["noor", day(-20), "11".repeat(32)];
+  const highest = { law: "Wlz", kind: "formal", since, rate: "99 EUR/h" };
+  await send(OFFICE, "care.office", "set_cap", highest, { signers: [CITY] });
   for (const agent of ["mother", "father"]) {
     const mandate = { id: agent, holder, agent, scope: "approve", may_pass_on: false };
     await send(CITY, MANDATES, "attest", { ...mandate, ...term(), evidence: seal });

@@ -19,7 +19,7 @@ NOT_BY_RESIDENTS = {
     "ballot": "post confirm cast discard report",  # a gateway signs a voter's secret ballot
     "care": """grant refer set_opening charge_budget charge_overpayment propose confirm amend
         decline_report correct_claim drop_correction confirm_correction split_claim confirm_split
-        recalculate name_caregiver undo_set_off check_departure""",
+        recalculate name_caregiver undo_set_off check_departure close_overpayment""",
     "care-office": "appoint relate note excuse_delay withdraw_note doubt withdraw_doubt",
     "care-recovery": """late_decision account_free propose decide strike_objection revise
         correct_penalty charge_penalty charge_recovery""",

@@ -40,6 +40,7 @@ export interface Entry {
   /** In minutes. */
   timesheet_differs?: { first_day: string; claimed: number; handed_over: number };
   to_budget?: string;
+  proposal: number;
   proposed_by?: string;
   reason?: string;
   more_minutes: number;
@@ -50,7 +51,9 @@ export interface Entry {
   why?: string;
 }
 
-export type Args = Partial<Record<"id" | "grounds" | "pay" | "after" | "amount", string>>;
+export type Args = Partial<Record<"id" | "grounds" | "pay" | "after" | "amount", string>> & {
+  proposal?: number;
+};
 
 /** A review's event names only what the budget pays. */
 function budgetDifference({ parts, difference }: Entry): string {
@@ -73,7 +76,8 @@ export function checkEvents(events: Event<Args>[], shown: Entry[]): void {
       ([signed, listed]) =>
         !signed || (listed && new Amount(signed).compare(new Amount(listed)) === 0),
     );
-    insist(entry !== undefined && isShown, `${action} ${args.id}`);
+    const isProposed = args.proposal === undefined || `${args.proposal}` === `${entry?.proposal}`;
+    insist(entry !== undefined && isShown && isProposed, `${action} ${args.id}`);
   }
 }
 
@@ -202,10 +206,10 @@ export function Amounts({ name, title, entries }: ListProps) {
       <Totals entries={entries} />
       <Proposers entries={entries} />
       {entries.some((it) => it.needs_recalculation) && (
-        <Notice tone="warn">{t("care.list.unbooked.next")}</Notice>
+        <Notice tone="info">{t("care.list.unbooked.next")}</Notice>
       )}
       {entries.some((it) => it.lacks_budget) && (
-        <Notice tone="warn">{t("care.list.lacks_budget")}</Notice>
+        <Notice tone="info">{t("care.list.lacks_budget")}</Notice>
       )}
     </>
   );

@@ -7,8 +7,9 @@ import type { Change, Correction, History, Report } from "./corrections";
 import { useNameOf } from "./names";
 import { Go } from "./parts";
 
-/** A text that somebody has typed, in whatever language. */
+/** A text that somebody has typed, in whatever language. It is empty if it is erased or hidden. */
 export function Grounds({ label, text }: { label: string; text: string }) {
+  if (text === "") return null;
   return (
     <p class="care-grounds">
       {label} <q translate={false}>{text}</q>

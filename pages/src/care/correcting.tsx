@@ -13,6 +13,7 @@ import { Difference, Grounds } from "./corrected";
 import type { Draft, DraftLine } from "./corrections";
 import { changeOf, kindsAgreed, kindsFiled, unchangedDays } from "./corrections";
 import { hours, hoursCodec } from "./durations";
+import { PROPOSING_EVENTS, type Reasoned, withGrounds } from "./grounds";
 import { type Case, caseOf, Decided } from "./letter";
 import { useNameOf } from "./names";
 import { Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
@@ -23,13 +24,13 @@ const BACK = ["decide"];
 const titleFor = (event: string) => titleOf({ contract: scheme().care, event });
 
 async function fileOf(id: string) {
-  const [found, [draft], days] = await Promise.all([
-    caseOf(id),
+  const found = await caseOf(id); // before the draft, because it has the draft's number
+  const [[draft], days] = await Promise.all([
     rowsIfDeclared<Draft>(scheme().care, "draft", [id]),
     rowsIfDeclared<DraftLine>(scheme().care, "draft_line", [id]),
   ]);
   if (found === undefined) throw new UserError(t("care.unknown"));
-  return { found, draft, days };
+  return { found, draft: draft && (await withGrounds(draft, PROPOSING_EVENTS)), days };
 }
 
 function CaseCard({ found }: { found: Case }) {
@@ -113,7 +114,7 @@ export function Correct({ standing, path: [id = ""] }: Screen) {
       above: (
         <>
           <CaseCard found={found} />
-          {draft && <Notice tone="warn">{t("care.correct.replaces")}</Notice>}
+          {draft && <Notice tone="info">{t("care.correct.replaces")}</Notice>}
           {kinds.size === 0 && <Notice tone="info">{t("care.correct.kinds")}</Notice>}
           <ReviewedDays lines={found.lines} />
         </>
@@ -205,8 +206,8 @@ export function ConfirmCorrection({ path: [id = ""] }: Screen) {
           </Proposal>
         </>
       ),
-      fixed: { id, no: draft.no, after: draft.after },
-      hidden: ["id", "no"],
+      fixed: { id, no: draft.no, proposal: found.proposal, after: draft.after },
+      hidden: ["id", "no", "proposal"],
       action: titleFor("confirm_correction"),
       tell: tellCorrection,
     };
@@ -215,6 +216,44 @@ export function ConfirmCorrection({ path: [id = ""] }: Screen) {
   return (
     <Doing contract={scheme().care} event="confirm_correction" lead={lead} back={BACK} ask={ask} />
   );
+}
+
+/** Days of a claim that are proposed to go to another budget. */
+interface Split extends Reasoned {
+  first: string;
+  budget: string;
+  amount: Amount;
+}
+
+function ProposedSplit({ first, reason, budget, amount }: Split) {
+  return (
+    <Card title={t("care.correct.by", { officer: useNameOf()(first) })}>
+      <Grounds label={t("care.grounds.officer")} text={reason} />
+      <p>{t("care.list.moves", { amount: format.amount(amount), budget })}</p>
+    </Card>
+  );
+}
+
+export function ConfirmSplit({ path: [id = ""] }: Screen) {
+  async function ask() {
+    const { found } = await fileOf(id);
+    const [split] = await rows<Split>(scheme().care, "split", [id]);
+    if (split === undefined) throw new UserError(t("care.confirm.nothing"));
+    const explained = await withGrounds(split, PROPOSING_EVENTS);
+    return {
+      above: (
+        <>
+          <CaseCard found={found} />
+          <ProposedSplit {...explained} />
+        </>
+      ),
+      fixed: { id, proposal: found.proposal, amount: split.amount },
+      hidden: ["id", "proposal"],
+      tell: () => undefined,
+    };
+  }
+  const lead = "care.confirm.lead";
+  return <Doing contract={scheme().care} event="confirm_split" lead={lead} back={BACK} ask={ask} />;
 }
 
 function OnCase({ event, id }: { event: string; id: string }) {

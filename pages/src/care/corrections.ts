@@ -1,18 +1,19 @@
 /** Reports of mistakes and corrections of claims. Earlier versions of the contract have neither. */
-import { Amount, Refused } from "concordat";
+import { Amount, Refused, type Time } from "concordat";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
 import { scheme } from "./contracts";
+import { representativeOf } from "./filers";
+import { groundsOf, PROPOSING_EVENTS, type Reasoned, withGrounds } from "./grounds";
 import { type Claim, type Entry, type Line, rowsIfDeclared } from "./rows";
 
-export interface Report {
-  id: string;
+export interface Report extends Reasoned {
   by: string;
   day: string;
-  reason: string;
   state: "open" | "corrected" | "declined";
   /** Why it was declined. */
   answer?: string;
+  answer_at?: Time;
   answered?: string;
 }
 
@@ -24,20 +25,16 @@ export interface Change {
   overpaid?: Amount;
 }
 
-export interface Correction extends Change {
-  id: string;
+export interface Correction extends Change, Reasoned {
   no: bigint;
   day: string;
-  reason: string;
 }
 
 /** A correction that waits for a second officer. */
-export interface Draft extends Change {
-  id: string;
+export interface Draft extends Change, Reasoned {
   no: bigint;
   first: string;
   budget: string;
-  reason: string;
   /** Of a recalculation. */
   causes?: string[];
 }
@@ -50,14 +47,27 @@ export interface History {
   corrections: Correction[];
 }
 
-/** Of one claim, or of all that the visitor may read. */
+async function completed(report: Report): Promise<Report> {
+  const { id, by, answer, answer_at } = report;
+  return {
+    ...(await withGrounds(report, ["report_mistake"])),
+    by: (await representativeOf(id, "report")) ?? by,
+    answer: answer ?? (await groundsOf(id, ["decline_report"], answer_at)),
+  };
+}
+
+/** Of one claim with its texts, or without them of all that the visitor may read. */
 export async function historyOf(id?: string): Promise<History> {
   const keys = id === undefined ? [] : [id];
   const [reports, corrections] = await Promise.all([
     rowsIfDeclared<Report>(scheme().care, "report", keys),
     rowsIfDeclared<Correction>(scheme().care, "correction", keys),
   ]);
-  return { reports, corrections };
+  if (id === undefined) return { reports, corrections };
+  return {
+    reports: await Promise.all(reports.map(completed)),
+    corrections: await Promise.all(corrections.map((one) => withGrounds(one, PROPOSING_EVENTS))),
+  };
 }
 
 /** From a row among the effects of an event. */

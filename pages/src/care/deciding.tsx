@@ -115,8 +115,8 @@ export function Confirm({ path: [id = ""] }: Screen) {
     return {
       above: <File found={found} mayDiffer />,
       legalDate: from,
-      fixed: { id, pay },
-      hidden: ["id"],
+      fixed: { id, proposal: found.proposal, pay },
+      hidden: ["id", "proposal"],
     };
   }
   return (

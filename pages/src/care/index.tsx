@@ -12,7 +12,7 @@ import { t } from "../shell/words";
 import { Agree, Register, Reword, Share } from "./agreements";
 import { Approval, SendBack } from "./approval";
 import { rememberScheme, scheme } from "./contracts";
-import { ConfirmCorrection, Correct, Decline, Drop } from "./correcting";
+import { ConfirmCorrection, ConfirmSplit, Correct, Decline, Drop } from "./correcting";
 import { Confirm, Excuse, Propose } from "./deciding";
 import {
   Again,
@@ -59,6 +59,7 @@ const SCREENS: ScreensByName = new Map<string, ComponentType<Screen>>([
   ["decline", Decline],
   ["correct", Correct],
   ["recheck", ConfirmCorrection],
+  ["confirm_split", ConfirmSplit],
   ["drop", Drop],
   ["recover", Recover],
   ["refund", Refund],

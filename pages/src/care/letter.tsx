@@ -16,6 +16,8 @@ import { Deadline, mayBeInTime } from "./deadline";
 import { mayActFor } from "./dossier";
 import { hours, period } from "./durations";
 import { timesheetsOf } from "./engagement";
+import { filerOf } from "./filers";
+import { type Reasoned, withGrounds } from "./grounds";
 import { About, useNameOf } from "./names";
 import {
   Amounts,
@@ -53,9 +55,13 @@ export interface Case {
   /** The officers' reason for their latest proposal or decision. */
   note?: string;
   history: History;
+  /** The number of its latest proposal, which the second officer signs. */
+  proposal: bigint;
 }
 
 export async function caseOf(id: string): Promise<Case | undefined> {
+  // First, so that a proposal which is replaced while it is read keeps the earlier number.
+  const [proposal] = await rowsIfDeclared<{ no: bigint }>(scheme().care, "last_proposal", [id]);
   const [[claim], reasons, lines, [filing], [objection], [note], [paper], letters, history] =
     await Promise.all([
       rows<Claim>(scheme().care, "claim", [id]),
@@ -63,17 +69,22 @@ export async function caseOf(id: string): Promise<Case | undefined> {
       rows<Line>(scheme().care, "line", [id]),
       rowsIfDeclared<{ caregiver: string; day: string }>(scheme().care, "filing", [id]),
       rowsIfDeclared<{ ground: string }>(scheme().care, "objection", [id]),
-      rowsIfDeclared<{ reason: string }>(scheme().care, "review_note", [id]),
+      rowsIfDeclared<Reasoned>(scheme().care, "review_note", [id]),
       rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id]),
       rowsIfDeclared<Case["letters"][number]>(scheme().care, "letter", [id]),
       historyOf(id),
     ]);
   if (claim === undefined) return undefined;
+  const [actor, explained] = await Promise.all([
+    filerOf(claim),
+    note && withGrounds(note, ["propose"]),
+  ]);
   return {
-    claim: { ...claim, caregiver: filing?.caregiver, filed: filing?.day, paper },
+    claim: { ...claim, actor, caregiver: filing?.caregiver, filed: filing?.day, paper },
     ...{ reasons, lines, letters, history },
     ground: objection?.ground,
-    note: note?.reason,
+    note: explained?.reason,
+    proposal: proposal?.no ?? 0n,
   };
 }
 

@@ -5,6 +5,7 @@ import { Card, Facts } from "../shell/layout";
 import { t, UserError } from "../shell/words";
 import { scheme } from "./contracts";
 import { period } from "./durations";
+import { filerOf } from "./filers";
 import { About, loadName } from "./names";
 import { Asked, Doing, type Screen } from "./parts";
 import type { Recovery } from "./recoveries";
@@ -32,7 +33,7 @@ async function overpaymentOf(id: string): Promise<Overpayment> {
     rowsIfDeclared<PaperEntry>(scheme().care, "paper", [id]),
   ]);
   if (!row || !filed || scheme().recovery === "") throw new UserError(t("care.unknown"));
-  const claim = { ...filed, paper };
+  const claim = { ...filed, actor: await filerOf(filed), paper };
   const asked = await Promise.all(
     debtorsOf({ ...row, claim }).map((debtor) =>
       rows<{ ref: string; matter: string }>(scheme().recovery, "asked", [debtor]),

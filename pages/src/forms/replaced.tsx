@@ -157,6 +157,24 @@ async function askChanges(all: Told[]): Promise<Change[]> {
   return [...new Map(changes.map((one) => [JSON.stringify(one), one])).values()];
 }
 
+/** By the dry run of which they are on the screen. */
+const shownChanges = new WeakMap<Told[], Change[]>();
+
+async function showChanges(all: Told[]): Promise<Change[]> {
+  const changes = await askChanges(all);
+  shownChanges.set(all, changes);
+  return changes;
+}
+
+/** Whether a later dry run replaces the values that the screen shows for an earlier one. */
+export async function replacesSame(shown: Told[], later: Told[]): Promise<boolean> {
+  const changes = shownChanges.get(shown);
+  if (changes === undefined) return true;
+  // The arguments tell a running total from a value, and the later run lacks them.
+  const withArgs = later.map((told, at) => ({ ...told, args: shown[at]?.args ?? {} }));
+  return JSON.stringify(await askChanges(withArgs)) === JSON.stringify(changes);
+}
+
 function FromTo({ before, after }: Change) {
   const none = t("forms.replaced.none");
   return (
@@ -169,7 +187,7 @@ function FromTo({ before, after }: Change) {
 }
 
 export function Replaced({ all }: { all: Told[] }) {
-  const load = useLoad(() => askChanges(all), [all, language()]);
+  const load = useLoad(() => showChanges(all), [all, language()]);
   if (load.state === "loading") return null;
   return (
     <Loaded load={load}>

@@ -28,7 +28,12 @@ export function Fold({ title, children }: { title: string; children: ComponentCh
 }
 
 /** The severity of the lines that a sentence in this tone sums up. */
-const SUMMED_UP: Record<Tone, Severity> = { bad: "error", warn: "warning", info: "note", good: "note" };
+const SUMMED_UP: Record<Tone, Severity> = {
+  bad: "error",
+  warn: "warning",
+  info: "note",
+  good: "note",
+};
 /** How lines of another severity are shown. Progress is not. */
 const OTHER_LINES = [
   { severity: "error", tone: "bad", title: "community.left_out_lines" },

@@ -62,7 +62,9 @@ function Findings<J extends Run>(props: ResultProps<J> & { job: J; open?: Questi
   if (open.length === 0) return <Said tone="bad" title={t("community.faults")} lines={lines} />;
   const why = open.find((question) => question.why)?.why;
   // A fault that she can answer is a question, not a failure.
-  const asked = lines.map((line): Finding => (line.severity === "error" ? { ...line, severity: "warning" } : line));
+  const asked = lines.map(
+    (line): Finding => (line.severity === "error" ? { ...line, severity: "warning" } : line),
+  );
   return <Said tone="warn" title={why ?? t("community.asks")} lines={why ? [] : asked} />;
 }
 

@@ -24,7 +24,9 @@ interface Needs {
 /** By template. The contracts of a template without own needs may still have the module `bank`. */
 const NEEDS: Record<string, Needs> = {
   community: { events: ["set_key", "set_deposit", "close_books", "close_part.invoiced_gross"] },
-  care: { events: ["recalculate", "submit.other_care", "submit.seen_revision", "check_departure"] },
+  care: {
+    events: ["recalculate", "submit.other_care", "submit.seen_revision", "confirm.proposal"],
+  },
   "care-office": { events: ["admit_funder"] },
   "care-recovery": { events: ["charge_recovery"] },
   documents: { events: ["share_agreement", "register.funder"] },

@@ -168,6 +168,15 @@ test("the amounts of rows count only where the screen states them", async () => 
   assert.equal(await asksAgain([draft("360.00 EUR")], [draft("270.00 EUR")], false), false);
 });
 
+test("so do their days, minutes and codes, although the amounts are the same", async () => {
+  const line = (day, minutes, code) => [draft("60.00 EUR"), ["put", 2, "line", ["a", day], { minutes, code }]];
+  const seen = line("2026-12-08", 60, "R07");
+  assert.equal(await asksAgain(seen, line("2026-12-09", 60, "R07"), true), true);
+  assert.equal(await asksAgain(seen, line("2026-12-08", 90, "R07"), true), true);
+  assert.equal(await asksAgain(seen, line("2026-12-08", 60, "R11"), true), true);
+  assert.equal(await asksAgain(seen, line("2026-12-08", 60, "R07"), true), false);
+});
+
 test("a form does not ask again for another time or serial number, or to be rejected", async () => {
   const later = [transfer("5.00 EUR", 2), draft("5.00 EUR", "2026-05-15T11:00:00Z")];
   assert.equal(await asksAgain([transfer("5.00 EUR"), draft("5.00 EUR")], later, true), false);
