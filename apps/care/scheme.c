@@ -16,10 +16,10 @@ static const char *const PART_TABLES[SCHEME_PARTS] = {
     [SCHEME_MANDATES] = "attestation",
 };
 
-/* A care contract with `check_departure` also rejects a proposal whose facts have changed, on which
- * `care confirm` relies. */
-static const char *const CARE_EVENTS[] = {"recalculate", "set_opening", "refer", "check_departure",
-                                          NULL};
+/* A care contract with `close_overpayment` also needs a highest rate for each day, and binds a
+ * confirmation to its proposal. */
+static const char *const CARE_EVENTS[] = {"recalculate", "set_opening", "refer",
+                                          "close_overpayment", NULL};
 static const char *const DOCUMENTS_EVENTS[] = {"enter_agreement", NULL};
 
 /* The contract that has the table's rows, for the caller to free; NULL if it is not declared. */

@@ -218,6 +218,15 @@ def deploy_all(scene):
                  terms={"keep_readings_years": 2, "keep_invoices_years": 2})
 
 
+def set_highest_rate(scene):
+    office, city = scene.roles["office"], scene.roles["city"]
+    request = office.home / "rate.request"
+    office.run("submit", REGISTERS, "set_cap", "--as=office", "--out", request, "--arg=law=Wlz",
+               "--arg=kind=formal", f"--arg=since={FIRST_DAY}", "--arg=rate=20 EUR/h", codes=(1,))
+    city.run("request", "sign", request, "--as=city")
+    office.run("submit", request)
+
+
 def claim(scene, who, hours):
     since, before = date(2027, 1, 1), date(2027, 2, 1)
     scene.tell(who, DOCUMENTS, "register", id=f"A-{who}", no=1, type="agreement", since=since,
@@ -247,6 +256,7 @@ def check_missing_addresses(scene):
 def work_in_care(scene):
     payer, today = scene.roles["payer"], scene.town.today
     scene.store("payer", CARE, ["els", "bram", "mum", "mentor", *CAREGIVERS])
+    set_highest_rate(scene)
     for who in "gone", "held", "saver":
         claim(scene, who, 1)
     claim(scene, "late", 20)
@@ -272,7 +282,8 @@ def work_in_care(scene):
         scene.tell(funder, REGISTERS, "appoint", who=officer, until="2027-12-31")
     scene.tell("founder", CARE, "correct_claim", id="A-gone/1/1", no=1, grounds="Half", lines=[
         {"day": FIRST_DAY, "minutes": 30, "rate": "20 EUR/h", "care": "care"}])
-    scene.tell("grid", CARE, "confirm_correction", id="A-gone/1/1", no=1, after="10 EUR")
+    scene.tell("grid", CARE, "confirm_correction", id="A-gone/1/1", no=1, proposal=1,
+               after="10 EUR")
     scene.tell("founder", RECOVERY, "propose", ref="R", debtor="els", amount="10 EUR", why="error",
                matter="A-gone/1/1")
     scene.tell("grid", RECOVERY, "decide", ref="R", yes=True)
@@ -391,9 +402,8 @@ def check_floors_and_holds(scene):
     equal(of(first, CARE)["floors"][0]["waits_for"], ["office"], "the run says who must agree")
 
     preview = scene.run("office", "--dry-run")
-    equal((preview["holds_copied"], due(preview, CARE, "claim")), (1, 2),
-          "a preview counts before the floor rises, and leaves the held claim out")
-    check("claims with an overpayment would go: 1" in notes(preview), "it warns of a lost recovery")
+    equal((preview["holds_copied"], due(preview, CARE, "claim")), (1, 1),
+          "a preview counts before the floor rises, without the held and the overpaid claim")
     check("forget_TABLE --dry-run" in notes(preview), "it says how to find an open case")
     check("stays behind --before 2029-06-01"
           in notes(scene.run("office", REGISTERS, "--dry-run", "--before=2029-06-01")),

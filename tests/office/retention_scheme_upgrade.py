@@ -11,7 +11,6 @@ from retention.cases import Office
 from retention.cast import (ALL_FUNDERS, AUDITOR, CARE, CITY, COURT, DOCUMENTS,
                             FIRST_YEAR, HOLDS, INSTITUTIONS, MANAGER, OFFICE, TREASURY, VILLAGE,
                             Person, caseload_of, newcomers)
-from retention.institutions import SCHEME_DAY
 
 harness = town.harness
 check, equal = harness.check, harness.equal
@@ -72,7 +71,7 @@ def main() -> None:
         before = reader.inventory(PEOPLE)
         check_listed(office, "on the released contracts")
 
-        office.apply_scheme(ALL_FUNDERS, upgrade_from=SCHEME_DAY)
+        office.apply_scheme(ALL_FUNDERS)
         yearly_run.run(office, order)
         equal(tables_of(FIRST_CASELOAD, reader.inventory(PEOPLE)), [],
               "those who died or left under the release are gone")

@@ -70,6 +70,21 @@ static err find_today(struct run *r)
     return err_ok();
 }
 
+/* A scheme that runs already would gain nothing if it could not be upgraded. */
+static err report_open_reads(struct run *r)
+{
+    if (version_list_find(&r->deployed, bytes_text(r->file->contracts[CONTRACT_CARE])) == NULL) {
+        return err_fail(&r->session->why, ERR_DENIED,
+                        "the ledger has no strict reads, so each institution's officers would read "
+                        "all cases; first run `concordat proposal new action setting_change --arg "
+                        "name=strict_reads --arg value=true`");
+    }
+    run_warn(r, "the ledger has no strict reads, so each institution's officers read all "
+                "cases; run `concordat proposal new action setting_change --arg "
+                "name=strict_reads --arg value=true`");
+    return err_ok();
+}
+
 static err read_ledger(struct run *r)
 {
     struct session *s = r->session;
@@ -79,13 +94,10 @@ static err read_ledger(struct run *r)
     status_request_encode(&(struct status_request){0}, &s->request);
     TRY(session_ask(s, METHOD_STATUS, &answer));
     TRY(status_reply_decode(answer, &s->arena, &status, &s->why));
-    if (!status->strict_reads) {
-        run_warn(r, "the ledger has no strict reads, so each institution's officers read all "
-                    "cases; run `concordat proposal new action setting_change --arg "
-                    "name=strict_reads --arg value=true`");
-    }
+    const bool has_strict_reads = status->strict_reads;
     TRY(find_today(r));
-    return run_refresh(r);
+    TRY(run_refresh(r));
+    return has_strict_reads ? err_ok() : report_open_reads(r);
 }
 
 /* All contracts are rendered first, so that a mistake in the file stops the run before it acts. */

@@ -64,10 +64,12 @@ static void put_example(const char *name, struct buf *out)
     put_example_head(name, year, out);
     buf_printf(out,
                "# The highest hourly rates. These are examples; add a later one to the list.\n"
+               "# Care is paid only under a law and kind that has one, so add each that you use.\n"
                "rates:\n"
                "  Wlz:\n"
                "    informal: [24 EUR/h from %d-01-01]\n"
-               "    formal: [60 EUR/h from %d-01-01]\n\n"
+               "    formal: [60 EUR/h from %d-01-01]\n"
+               "  # Wmo: {informal: [RATE EUR/h from DAY], formal: [RATE EUR/h from DAY]}\n\n"
                "# Days to come on which no deadline ends.\n"
                "holidays:\n"
                "  # %d-01-01: New Year\n\n"

@@ -247,8 +247,7 @@ static err save_requests(struct deployment *d, const char *path)
     } else if (!is_still_right(d, file)) {
         const struct envelope *last = &file->requests[file->count - 1];
         if (last->signature_count > d->signers.count && is_undecided(s, &last->body)) {
-            run_warn(d->run,
-                     RUN_TEXT(d->run, "%s had other requests, so all must sign it again", path));
+            report_note("%s had other requests, so all must sign it again", path);
         }
         file->count = 0;
     }

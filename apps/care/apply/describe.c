@@ -99,21 +99,6 @@ static const char *laws_of(struct writer *w, const struct rules_program *care)
     return list;
 }
 
-/* Registers and mandates may have begun before the care contract. */
-static int32_t earliest_day(const struct run *r)
-{
-    int32_t earliest = INT32_MAX;
-    for (size_t i = 0; i < CARE_CONTRACTS; i++) {
-        const struct contract_versions *c =
-            version_list_find(&r->deployed, bytes_text(r->file->contracts[i]));
-        const int32_t day = c == NULL ? INT32_MAX : version_next_date(&c->history, INT32_MIN);
-        if (day < earliest) {
-            earliest = day;
-        }
-    }
-    return earliest;
-}
-
 static err put_heading(struct writer *w, const char *name)
 {
     struct run *r = &w->run;
@@ -131,12 +116,10 @@ static err put_heading(struct writer *w, const char *name)
         buf_printf(w->out, "title: %s\n", quoted(w, arena_text(&r->arena, title)));
     }
     buf_printf(w->out,
-               "zone: %s\neffective: %s\n"
-               "# The rules of a new release apply from this day, so that they reach open claims "
-               "and\n# earlier months.\nupgrade_from: %s\nlaws: [%s]\n"
+               "zone: %s\neffective: %s\nlaws: [%s]\n"
                "\ncontracts:\n",
                quoted(w, arena_text(&r->arena, contract_zone_name(care))), first_day,
-               setting_day(earliest_day(r), &r->arena), laws_of(w, care));
+               laws_of(w, care));
     for (size_t i = 0; i < CARE_CONTRACTS; i++) {
         if (r->file->contracts[i][0] != '\0') {
             buf_printf(w->out, "  %s: %s\n", CARE_TEMPLATES[i].name, r->file->contracts[i]);

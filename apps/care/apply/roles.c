@@ -86,6 +86,30 @@ static void warn_of_few_officers(struct run *r, const struct file_funder *funder
     }
 }
 
+/* These two roles read about all funders' clients, so a funder has them only if the file says so. */
+static err check_shared_roles(struct run *r)
+{
+    const char *court = r->roles[ROLE_COURT];
+    if (scheme_file_funder(r->file, court) != NULL && !r->is_stated[ROLE_COURT]) {
+        return err_fail(
+            &r->session->why, ERR_INVALID,
+            "the funder %s is the court, and would read the mandates and documents of "
+            "all funders' clients; name a party that is no funder as `board` or `court`",
+            court);
+    }
+    if (scheme_file_funder(r->file, court) != NULL) {
+        report_note("the funder %s is the court, which reads the mandates and documents of all "
+                    "funders' clients",
+                    court);
+    }
+    if (scheme_file_funder(r->file, r->roles[ROLE_PAYER]) != NULL) {
+        report_note("the funder %s is the payer, who has the names and payments of all funders' "
+                    "clients",
+                    r->roles[ROLE_PAYER]);
+    }
+    return err_ok();
+}
+
 err roles_resolve(struct run *r)
 {
     for (enum care_role role = 0; role < CARE_ROLES; role++) {
@@ -101,19 +125,5 @@ err roles_resolve(struct run *r)
         }
         warn_of_few_officers(r, f);
     }
-    if (r->file->funders->next != NULL &&
-        scheme_file_funder(r->file, r->roles[ROLE_COURT]) != NULL) {
-        run_warn(r, RUN_TEXT(r,
-                             "the funder %s is the court, which reads the mandates and documents "
-                             "of all funders' clients; name another party as `court`",
-                             r->roles[ROLE_COURT]));
-    }
-    if (r->file->funders->next != NULL &&
-        scheme_file_funder(r->file, r->roles[ROLE_PAYER]) != NULL) {
-        run_warn(r, RUN_TEXT(r,
-                             "the funder %s is the payer, who has the names and payments of all "
-                             "funders' clients; name another party as `payer`",
-                             r->roles[ROLE_PAYER]));
-    }
-    return err_ok();
+    return r->file->funders->next == NULL ? err_ok() : check_shared_roles(r);
 }

@@ -408,7 +408,6 @@ static err read_key(struct parser *p, const char *key, void *target)
         {"title", FORM_TEXT, &f->title},
         {"zone", FORM_TEXT, &f->zone},
         {"effective", FORM_DAY, &f->effective},
-        {"upgrade_from", FORM_DAY, &f->upgrade_from},
         {"institution", FORM_INSTITUTION, &f->institution},
         {"board", FORM_PARTY, &f->board},
         {"checker", FORM_PARTY, &f->checker},
@@ -427,6 +426,10 @@ static err read_key(struct parser *p, const char *key, void *target)
         if (strcmp(MAPPINGS[i].key, key) == 0) {
             return read_mapping(p, MAPPINGS[i].read, NULL);
         }
+    }
+    if (strcmp(key, "upgrade_from") == 0) {
+        return refuse(p,
+                      "remove the line `upgrade_from`; a new release applies from the first day");
     }
     if (strcmp(key, "exact_reads") == 0) {
         return refuse(p, "remove the line `exact_reads`; each funder reads only its own clients");

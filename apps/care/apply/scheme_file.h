@@ -71,7 +71,7 @@ struct file_party {
 struct scheme_file {
     const char *name, *zone, *effective; /* required */
     const char *laws;                    /* required: "Wlz | Wmo" */
-    const char *title, *upgrade_from, *institution, *board, *checker;
+    const char *title, *institution, *board, *checker;
     const char *roles[CARE_ROLES];         /* the payer is required */
     const char *contracts[CARE_CONTRACTS]; /* never NULL */
     const char *titles[CARE_CONTRACTS];    /* NULL: it follows from `title` */

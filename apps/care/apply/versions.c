@@ -13,7 +13,7 @@
 
 enum {
     HOLDS_CUSTODIANS_MAX = 7,
-    CARE_VERSION_MIN = 6, /* the first of the template `care` that reads the table `own_doubt` */
+    CARE_VERSION_MIN = 7, /* the first of the template `care` on which the commands record */
 };
 
 struct planner {
@@ -232,29 +232,22 @@ static err survey_versions(struct planner *p, int32_t day, struct survey *ret)
     return err_ok();
 }
 
-/* `upgrade_from` counts only while there are old rules to replace, so that it can stay in the file.
- * Other changes begin today, or with a version that is still to come. */
+/* A new release applies from the first day, so that it reaches open claims and earlier months. Other
+ * changes begin today, or with a version that is still to come. */
 static err choose_first_day(struct planner *p, const char **ret)
 {
     struct run *r = p->run;
     const struct version_history *h = &p->deployed->history;
-    int32_t day = INT32_MIN;
+    int32_t day = version_next_date(h, INT32_MIN);
     struct survey found;
     *ret = given_value(r->given, "effective");
     if (*ret != NULL) {
         return err_ok();
     }
-    if (r->file->upgrade_from != NULL) {
-        (void)rules_day_parse(bytes_text(r->file->upgrade_from), &day);
-    }
     TRY(survey_versions(p, day, &found));
-    if (found.has_old_rules && r->file->upgrade_from != NULL) {
-        *ret = r->file->upgrade_from;
-        return err_ok();
-    }
     if (found.has_old_rules) {
-        run_warn(r, "earlier days keep the rules of an earlier release, also for open claims and "
-                    "recalculations; set `upgrade_from` to the first day that needs the new ones");
+        *ret = setting_day(day, &r->arena);
+        return err_ok();
     }
     day = h->today;
     for (size_t i = 0; i < h->count; i++) {
@@ -347,8 +340,7 @@ static err include_holds(struct planner *p, const char *first_day, bool *ret_inc
     return put(p, SETTING_USES, HOLDS_CONTRACT, found.ignores_holds ? HOLDS_CONTRACT : NULL);
 }
 
-/* The registers' next version would record doubts that such a version of the care contract ignores,
- * so that it would pay doubtful days. */
+/* Such a version of the care contract would pay days that have no highest rate. */
 static err require_old_days_replaced(struct planner *p, const char *first_day)
 {
     const struct version_history *h = &p->deployed->history;
@@ -361,12 +353,10 @@ static err require_old_days_replaced(struct planner *p, const char *first_day)
         TRY(read_header(p, version_in_force(h, h->count, day)->number, &reply, &header));
         if (strcmp(header.name, CARE_TEMPLATES[CONTRACT_CARE].name) == 0 &&
             header.version < CARE_VERSION_MIN) {
-            return err_fail(
-                &p->run->session->why, ERR_INVALID,
-                "days before %s would keep version %lld of the template, which ignores "
-                "a funder's own doubtful periods; write `upgrade_from: %s`, and give no "
-                "--effective",
-                first_day, (long long)header.version, setting_day(earliest, &p->run->arena));
+            return err_fail(&p->run->session->why, ERR_INVALID,
+                            "days before %s would keep version %lld of the template, on which no "
+                            "command records; upgrade without --effective",
+                            first_day, (long long)header.version);
         }
     }
     return err_ok();

@@ -270,6 +270,30 @@ static bool mixes_funders(const struct reader *r)
     return false;
 }
 
+/* Empty cells at the end are left out, since programs differ in whether they write them. */
+static void hash_row(struct sha256 *hash, const struct row *row)
+{
+    size_t count = row->count;
+    while (count > 0 && row->cells[count - 1].text.size == 0) {
+        count--;
+    }
+    for (size_t i = 0; i < count; i++) {
+        sha256_add_bytes(hash, row->cells[i].text);
+        sha256_add_bytes(hash, bytes_text(i + 1 < count ? "\x1f" : "\x1e"));
+    }
+}
+
+/* Each client has her own hash, so that erasing one leaves the proof of the others. */
+static void add_to_client_hash(struct reader *r)
+{
+    if (r->client->rows == NULL) {
+        r->client->rows = arena_new(&r->result->arena, 1, sizeof *r->client->rows);
+        sha256_init(r->client->rows);
+        hash_row(r->client->rows, &r->list.header);
+    }
+    hash_row(r->client->rows, r->row);
+}
+
 static void take_row(struct reader *r)
 {
     if (!read_cells(r) || mixes_funders(r)) {
@@ -293,10 +317,12 @@ static void take_row(struct reader *r)
                        "neither this row nor one above it has a client's number");
             return;
         }
-        find_warning(
-            r->findings, LIST_AT(&r->list, r->row), bytes_of(NULL, 0),
-            "a row without a client's number belongs to the client above it, so never sort "
-            "this file");
+        find_note(r->findings, LIST_AT(&r->list, r->row), bytes_of(NULL, 0),
+                  "a row without a client's number belongs to the client above it, so never sort "
+                  "this file");
+    }
+    if (r->facts[CASE_CLIENT] != NULL || has_mandate || has_budget || has_wording) {
+        add_to_client_hash(r);
     }
     if (has_mandate) {
         take_mandate(r);
@@ -390,8 +416,8 @@ static void check_budget(const struct reader *r, struct case_record *budget)
     check_spending(r, budget);
     const struct fact *last = budget->facts[CASE_BUDGET_LAST];
     if (civil_day_split((int32_t)last->number).day == 1) {
-        find_warning(r->findings, AT_LINE(r, budget->line), bytes_text(last->text),
-                     "this budget includes the first of a month as its last day");
+        find_note(r->findings, AT_LINE(r, budget->line), bytes_text(last->text),
+                  "this budget includes the first of a month as its last day");
     }
 }
 

@@ -13,6 +13,7 @@
 #include "apps/care/caseload/columns.h"
 #include "apps/care/caseload/fact.h"
 #include "apps/common/people/people.h"
+#include "crypto/sha256.h"
 
 enum { CASELOAD_ROWS_MAX = 200000, CASELOAD_BYTES_MAX = 1 << 30 }; /* all is checked in memory */
 
@@ -24,6 +25,7 @@ struct case_record {
     struct case_record *next;
     struct case_record *budgets, *mandates, *agreements; /* of a client */
     struct case_record *wordings;                        /* of an agreement */
+    struct sha256 *rows; /* of a client: the unfinished hash of the headings and her rows */
 };
 
 struct case_person {

@@ -128,9 +128,9 @@ static const char *name_of_number(struct reading *r, enum case_subject subject, 
                    numbering_text(o->numbering, a));
         findings_suggest(l->findings, "funder", NULL);
     } else if (count > 0 && !recorded_has(o->recorded, subject, name)) {
-        find_warning(l->findings, LIST_AT(l, r->row), number,
-                     "this number is entered as a new one of %s, although %s has it too", o->funder,
-                     search.funder);
+        find_note(l->findings, LIST_AT(l, r->row), number,
+                  "this number is entered as a new one of %s, although %s has it too", o->funder,
+                  search.funder);
     }
     return name;
 }
@@ -411,9 +411,8 @@ static void read_care(struct reading *r, const char *text)
             return;
         }
         if (one.size > 0 && known == NULL) {
-            find_warning(
-                r->reader->list->findings, NULL, one,
-                "these kinds of care are recorded as written, and claims must name them so");
+            find_note(r->reader->list->findings, NULL, one,
+                      "these kinds of care are recorded as written, and claims must name them so");
         }
         if (one.size > 0) {
             kinds[count++] = known != NULL ? known : lowered(a, one);

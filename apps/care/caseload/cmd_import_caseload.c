@@ -9,13 +9,10 @@
 #include "apps/care/mapping_report.h"
 #include "apps/care/stored_names.h"
 #include "apps/common/lists/list_import.h"
-#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
-#include "crypto/keyfile.h"
-#include "crypto/sha256.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
 
@@ -24,7 +21,7 @@ enum { REASON_BYTES_MAX = 200 }; /* of a correction in the contract */
 static const struct option OPTIONS[] = {
     {"as", "PARTY", "the funder; default: the profile's party, or the scheme's office", false},
     {"funder", "PARTY", "after a merger or handover, the funder whose numbers the file has", false},
-    {"reason", "TEXT", "also change what is recorded; corrected agreements keep this text", false},
+    {"reason", "TEXT", "also change what is recorded; the clients read this text", false},
     {"only-new", NULL, "add what is new, and only show other changes", false},
     {"overwrite", NULL, "also make the changes that seem to undo later ones", false},
     {"people-out", "FILE", "the people file for the payer; default: NAME-people.csv", false},
@@ -116,13 +113,7 @@ static err read_file(struct import *m)
     }
     TRY(choose_numbers(m, &options));
     caseload_read(&options, &m->findings, &m->file);
-    if (m->findings.fault_count > 0) {
-        return err_ok();
-    }
-    SCOPED(buf) content = buf_empty(CASELOAD_BYTES_MAX);
-    const err e = keyfile_read_public(options.path, &content, why);
-    sha256(content.data, content.size, m->plan.file_digest);
-    return e;
+    return err_ok();
 }
 
 static bool serves_city(struct import *m)
@@ -200,7 +191,7 @@ static err carry_out(struct import *m)
         TRY(case_send_events(&m->plan, &m->scheme, m->options.write_unsigned, &m->report.sent));
         m->report.end = m->options.write_unsigned ? IMPORT_WRITTEN : IMPORT_SENT;
     }
-    m->code = m->report.sent.rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
+    m->code = m->report.sent.rejected > 0 || m->plan.has_doubts ? EXIT_REFUSED : EXIT_DONE;
     return err_ok();
 }
 

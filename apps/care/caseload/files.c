@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "apps/care/caseload/same_person.h"
 #include "apps/common/directory/commitment.h"
 #include "apps/common/people/contacts.h"
-#include "apps/common/people/name_words.h"
 #include "apps/common/people/people_merge.h"
 #include "base/scoped.h"
 #include "crypto/keyfile.h"
@@ -97,13 +97,6 @@ static void collect_people(const struct case_plan *p, struct people *ret)
     disclose_representatives(p, ret);
 }
 
-static bool is_same_name(const char *a, const char *b)
-{
-    const struct name_words of_a = name_words_of_search(a);
-    const struct name_words of_b = name_words_of_search(b);
-    return name_words_match(&of_a, b) && name_words_match(&of_b, a);
-}
-
 static bool is_confirmed(const struct case_plan *p, const char *party)
 {
     return p->same_people->count > 0 &&
@@ -120,7 +113,8 @@ static void compare_person(struct case_plan *p, const struct person *was, const 
                                ? was->cells[PEOPLE_NAME]
                                : json_get_text(p->stored_names, party);
     const char *name = is->cells[PEOPLE_NAME];
-    const bool is_renamed = name_was[0] != '\0' && name[0] != '\0' && !is_same_name(name_was, name);
+    const bool is_renamed =
+        name_was[0] != '\0' && name[0] != '\0' && !same_person_names_equal(name_was, name);
     struct change change = {"person", party, json_array(), NULL, true};
     if (is_renamed && is_confirmed(p, party)) {
         case_plan_compare(change.fields, "name", name_was, name);
@@ -172,6 +166,7 @@ void case_files_prepare(struct case_plan *p, const char *path, struct case_files
         compare_person(p, people_find(&earlier, is->cells[PEOPLE_PARTY]), is);
     }
     people_merge(&earlier, &listed, &ret->people);
+    same_person_check(p, &ret->people);
     report_gaps(p, &ret->people);
     people_done(&earlier);
     people_done(&listed);

@@ -260,10 +260,10 @@ static void report_unread(const struct search *s, uint32_t column)
                    name, name);
         findings_suggest(l->findings, "column", NULL);
     } else if (heading.size > 0) {
-        find_warning(l->findings, NULL, heading, "these columns are not read");
+        find_note(l->findings, NULL, heading, "these columns are not read");
     } else if (list_has_values(l, column)) {
-        find_warning(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
-                     "column %u has no heading, and is not read", column + 1);
+        find_note(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
+                  "column %u has no heading, and is not read", column + 1);
     }
 }
 

@@ -16,5 +16,6 @@ care_app_sources += files(
   'plan_mandate.c',
   'recorded.c',
   'report.c',
+  'same_person.c',
   'send.c',
 )

@@ -10,7 +10,6 @@ struct budget_span {
     int64_t first, last;
     int64_t paid_through; /* CIVIL_DAY_MIN: no day; it may lie after `last` */
     bool is_granted;      /* its amount is above zero */
-    bool has_recorded_opening;
 };
 
 struct budget_spans {

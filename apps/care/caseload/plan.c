@@ -9,7 +9,7 @@
 #include "input/csv_cell.h"
 #include "input/json_access.h"
 
-#define COMMITMENT_TAG "concordat/caseload/v1\n"
+#define COMMITMENT_TAG "concordat/caseload/v2\n"
 #define PLAN_ARENA ((size_t)4 << 30)
 
 enum { EVENTS_STEP = 1024, SALT_SIZE = 32 };
@@ -47,6 +47,7 @@ bool case_plan_change(struct case_plan *p, const struct case_record *record, str
         return false;
     }
     const char *held_back = p->overwrite ? NULL : change.doubt;
+    p->has_doubts |= held_back != NULL && (change.is_addition || !p->only_new);
     if (held_back == NULL && p->only_new && !change.is_addition) {
         held_back = "--only-new was given";
     }
@@ -77,25 +78,28 @@ void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char 
             p->held_back++;
         }
     }
+    p->has_doubts |= !p->only_new;
     p->needs_reason = mark.needs_reason;
     p->affects_claims = mark.affects_claims;
 }
 
-const char *case_plan_commit(struct case_plan *p, const char *id)
+const char *case_plan_commit(struct case_plan *p, const struct case_record *record, const char *id)
 {
     uint8_t salt[SALT_SIZE];
     uint8_t digest[SHA256_SIZE];
     char texts[3][(2 * SHA256_SIZE) + 1];
-    struct sha256 hash;
+    uint8_t rows_digest[SHA256_SIZE];
+    struct sha256 hash = *record->client->rows;
+    sha256_end(&hash, rows_digest);
     random_bytes(salt, sizeof salt);
     sha256_init(&hash);
     sha256_add_bytes(&hash, bytes_text(COMMITMENT_TAG));
     sha256_add(&hash, salt, sizeof salt);
-    sha256_add(&hash, p->file_digest, sizeof p->file_digest);
+    sha256_add(&hash, rows_digest, sizeof rows_digest);
     sha256_end(&hash, digest);
     hex_encode(bytes_of(digest, sizeof digest), texts[0]);
     hex_encode(bytes_of(salt, sizeof salt), texts[1]);
-    hex_encode(bytes_of(p->file_digest, sizeof p->file_digest), texts[2]);
+    hex_encode(bytes_of(rows_digest, sizeof rows_digest), texts[2]);
     csv_put_quoted(bytes_text(id), &p->salts);
     buf_printf(&p->salts, ";%s;%s;%s\r\n", texts[0], texts[1], texts[2]);
     return arena_text(&p->arena, bytes_text(texts[0]));

@@ -40,7 +40,6 @@ struct case_plan {
     bool only_new, overwrite;
     int32_t today;
     int64_t longest_years;
-    uint8_t file_digest[32];
 
     struct planned_event *events; /* owned */
     size_t count;
@@ -49,6 +48,7 @@ struct case_plan {
     json_t *moves;     /* [{client, funder, last_day, agreements: [{id, caregiver}]}] */
     json_t *unmanaged; /* ids in full of agreements that the funder does not read */
     size_t held_back;
+    bool has_doubts; /* something is held back, and not because of only_new */
     bool needs_reason, affects_claims;
     struct buf salts; /* CSV rows that open the commitments of the events */
     struct arena arena;
@@ -103,7 +103,8 @@ struct plan_mark case_plan_mark(const struct case_plan *p);
 /* Drops the events since the mark, and shows their changes as held back. */
 void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char *why);
 
-/* A new salted commitment to the file, in hexadecimal, for that agreement or mandate. */
-const char *case_plan_commit(struct case_plan *p, const char *id);
+/* A new salted commitment to the rows of the record's client, in hexadecimal, for the agreement
+ * or mandate with that id. */
+const char *case_plan_commit(struct case_plan *p, const struct case_record *record, const char *id);
 
 #endif

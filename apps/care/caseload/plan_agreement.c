@@ -360,7 +360,7 @@ static json_t *enter(struct case_plan *p, const struct case_record *agreement)
     json_t *args = wording_of(p, agreement->wordings, NULL);
     json_object_update_new(args, json_pack("{ss si ss ss}", "id", agreement->key, "no", 1, "holder",
                                            agreement->client->key, "seal",
-                                           case_plan_commit(p, agreement->key)));
+                                           case_plan_commit(p, agreement, agreement->key)));
     case_plan_add(p, agreement->wordings, SCHEME_DOCUMENTS, "enter_agreement", args);
     p->totals.new_agreements++;
     json_t *recorded = json_pack("{s[O] s[] s[]}", "wordings", args, "corrections", "approvals");
@@ -374,12 +374,11 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     c.recorded = json_object_get(p->recorded->agreements, agreement->key);
     c.is_new = json_array_size(json_object_get(c.recorded, "wordings")) == 0;
     if (c.is_new && agreement->wordings->facts[CASE_AGREEMENT]->number != 0) {
-        find_warning(
-            p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
-            "you manage no agreement with this id, so it is entered as a new one, as is "
-            "right for a case from another scheme; if it "
-            "exists in this one, its funder must first share it (after an upgrade, that is "
-            "the office)");
+        find_note(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
+                  "you manage no agreement with this id, so it is entered as a new one, as is "
+                  "right for a case from another scheme; if it "
+                  "exists in this one, its funder must first share it (after an upgrade, that is "
+                  "the office)");
         json_array_append_new(p->unmanaged, json_string(agreement->key));
     }
     if (c.is_new) {
@@ -398,8 +397,8 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     const int32_t since = recorded_day(newest, "since");
     if (since > agreement->wordings->facts[CASE_AGREEMENT_FIRST]->number &&
         row_on(&c, since) == NULL) {
-        find_warning(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
-                     "the ledger has a later wording of this agreement, which stays");
+        find_note(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
+                  "the ledger has a later wording of this agreement, which stays");
     }
 }
 
@@ -467,8 +466,8 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
             json_object_get(json_object_get(p->recorded->agreements, a->key), "wordings");
         const json_t *newest = json_array_get(wordings, json_array_size(wordings) - 1);
         if (recorded_day(newest, "until") <= last_day->number) {
-            find_warning(p->findings, PLAN_AT(p, a), bytes_text(a->key),
-                         "this agreement ends before the move, so the new funder does not get it");
+            find_note(p->findings, PLAN_AT(p, a), bytes_text(a->key),
+                      "this agreement ends before the move, so the new funder does not get it");
             continue;
         }
         share(p, a, funder);

@@ -56,9 +56,9 @@ static const char *paid_through_text(struct case_plan *p, const struct case_reco
 static void set_opening(struct case_plan *p, const struct case_record *b)
 {
     if (case_plan_paid_through(p, b) > b->facts[CASE_BUDGET_LAST]->number) {
-        find_warning(p->findings, PLAN_AT(p, b), bytes_text(b->key),
-                     "this budget is paid beyond its last day, so the one that follows it does not "
-                     "pay those days again");
+        find_note(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                  "this budget is paid beyond its last day, so the one that follows it does not "
+                  "pay those days again");
     }
     case_plan_add(p, b, SCHEME_CARE, "set_opening",
                   json_pack("{ss ss ss*}", "id", b->key, "amount", b->facts[CASE_SPENT]->text,
@@ -208,8 +208,7 @@ static struct budget_span recorded_span(const json_t *row)
         .first = recorded_day(row, "from"),
         .last = recorded_day(row, "before") - 1,
         .paid_through = opening == NULL ? CIVIL_DAY_MIN : recorded_day(opening, "paid_through"),
-        .is_granted = json_get_int(row, "granted") != 0,
-        .has_recorded_opening = opening != NULL};
+        .is_granted = json_get_int(row, "granted") != 0};
 }
 
 /* Plans the changes of her recorded budgets. Returns all her budgets as the import leaves them. */
@@ -254,11 +253,9 @@ static const char *paid_twice_text(struct case_plan *p, struct paid_twice twice)
                         twice.by->id, case_day_text(&p->arena, twice.through));
 }
 
-/* A file that brings both budgets, or gives the new one a paid day, has stated what is paid. */
 static bool may_grant(struct case_plan *p, const struct case_record *b, struct paid_twice twice)
 {
-    if (twice.by == NULL || !twice.by->has_recorded_opening ||
-        b->facts[CASE_PAID_THROUGH] != NULL) {
+    if (twice.by == NULL) {
         return true;
     }
     struct change change = {"budget", b->key, json_array(), paid_twice_text(p, twice), true};
@@ -280,9 +277,9 @@ void case_plan_budgets(struct case_plan *p, const struct case_record *client, js
         if (is_added) {
             grant(p, b);
         }
-        if (twice.by != NULL && (is_added || begins_earlier)) {
-            find_warning(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
-                         paid_twice_text(p, twice));
+        if (twice.by != NULL && begins_earlier && !p->overwrite) {
+            find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
+                       paid_twice_text(p, twice));
         }
     }
 }

@@ -127,10 +127,10 @@ static int32_t fitted(struct case_plan *p, const struct case_record *m, int32_t 
     if (last == NULL || last->number > longest) {
         char day[CIVIL_DATE_TEXT_MAX];
         civil_day_print(longest, day);
-        find_warning(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
-                     "a mandate lasts at most %lld years, so this one ends on %s; an import in its "
-                     "last year prolongs it",
-                     (long long)p->longest_years, day);
+        find_note(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
+                  "a mandate lasts at most %lld years, so this one ends on %s; an import in its "
+                  "last year prolongs it",
+                  (long long)p->longest_years, day);
         return longest;
     }
     return (int32_t)last->number;
@@ -155,7 +155,7 @@ static struct planned_event *attest(struct case_plan *p, const struct case_recor
                                    m->key, "scope", "approve", "since",
                                    case_day_text(&p->arena, since), "until",
                                    case_day_text(&p->arena, fitted(p, m, since)), "may_pass_on",
-                                   false, "evidence", case_plan_commit(p, id)));
+                                   false, "evidence", case_plan_commit(p, m, id)));
 }
 
 static bool moves_end(struct case_plan *p, const struct case_record *m, const json_t *was,
@@ -210,10 +210,10 @@ static void check_first_day(struct case_plan *p, const struct case_record *m, co
             return;
         }
     }
-    find_warning(p->findings, PLAN_AT(p, m), bytes_text(m->key),
-                 "this mandate is recorded from %s, and its first day is not changed; if that is "
-                 "wrong, send `revoke` for %s, and `attest` for the right days",
-                 json_get_text(was, "from"), json_get_text(was, "id"));
+    find_left_out(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                  "this mandate is recorded from %s, and its first day is not changed; if that is "
+                  "wrong, send `revoke` for %s, and `attest` for the right days",
+                  json_get_text(was, "from"), json_get_text(was, "id"));
 }
 
 static void lengthen(struct case_plan *p, const struct case_record *m, const json_t *was,
@@ -242,7 +242,7 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
         case_plan_add(p, m, SCHEME_MANDATES, "prolong",
                       json_pack("{ss ss ss}", "id", id, "until",
                                 case_day_text(&p->arena, last < longest ? last : longest),
-                                "evidence", case_plan_commit(p, id)));
+                                "evidence", case_plan_commit(p, m, id)));
     }
 }
 
@@ -251,9 +251,9 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
     const struct fact *stated = mandate->facts[CASE_MANDATE_LAST];
     const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
     if (spans_a_gap(p, mandate)) {
-        find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                     "this period spans two of her mandates, and is skipped; give each of them a "
-                     "row, and the days between them another");
+        find_left_out(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                      "this period spans two of her mandates, and is skipped; give each of them a "
+                      "row, and the days between them another");
         return;
     }
     bool has_other = false;
@@ -264,8 +264,8 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
         return;
     }
     if (last < p->today) {
-        find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                     "this mandate is over, and is skipped");
+        find_note(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                  "this mandate is over, and is skipped");
     } else if (was == NULL) {
         attest(p, mandate, p->today)->may_exist = !has_other;
         if (has_other) {

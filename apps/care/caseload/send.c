@@ -131,8 +131,8 @@ static void judge(struct case_plan *p, const struct batch *b, const struct simul
         }
         if (o->end != END_ACCEPTED && e->may_exist &&
             bytes_equal(o->clause, bytes_text(OTHER_MANDATE_CLAUSE))) {
-            find_warning(p->findings, PLAN_AT(p, e), bytes_text(json_get_text(e->args, "agent")),
-                         "this representative has a mandate from another issuer, which stays");
+            find_note(p->findings, PLAN_AT(p, e), bytes_text(json_get_text(e->args, "agent")),
+                      "this representative has a mandate from another issuer, which stays");
             e->is_dropped = true;
             p->totals.new_mandates--;
         } else if (o->end != END_ACCEPTED && e->client != unjudged) {

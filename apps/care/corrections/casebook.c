@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/care/corrections/grounds.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/common/option_values.h"
@@ -15,6 +16,7 @@
 struct reading {
     struct casebook *book;
     size_t capacity;
+    json_t *proposals; /* by claim: the number of its latest proposal */
 };
 
 static err scan(struct session *s, struct rows_query query, const char *key,
@@ -96,8 +98,12 @@ struct entry *casebook_entry(struct casebook *book, const struct care_claim *cla
 {
     struct entry *entry = arena_new(&book->arena, 1, sizeof *entry);
     const int64_t due = claim->paid + claim->own;
-    *entry = (struct entry){
-        .claim = claim, .kind = kind, .before = due, .after = due, .own_after = claim->own};
+    *entry = (struct entry){.claim = claim,
+                            .kind = kind,
+                            .proposal = claim->proposal,
+                            .before = due,
+                            .after = due,
+                            .own_after = claim->own};
     return entry;
 }
 
@@ -110,6 +116,11 @@ static void take_budget(void *ctx, struct table_row *row)
 {
     struct casebook *book = ctx;
     json_set_text(book->budgets, field_text(row, "id"), field_text(row, "holder"));
+}
+
+static void take_proposal_number(void *proposals, struct table_row *row)
+{
+    json_set_int(proposals, field_text(row, "id"), field_int(row, "no"));
 }
 
 static void take_claim(void *ctx, struct table_row *row)
@@ -130,6 +141,7 @@ static void take_claim(void *ctx, struct table_row *row)
                              .claimed = field_money(row, "claimed"),
                              .paid = field_money(row, "paid"),
                              .own = field_money(row, "own"),
+                             .proposal = json_get_int(r->proposals, field_text(row, "id")),
                              .is_held = strcmp(status, "held") == 0};
     c->is_open = c->is_held || strcmp(status, "objected") == 0;
     const char *holder = json_get_text_or_null(book->budgets, c->budget);
@@ -202,7 +214,7 @@ static struct entry *proposal_of(struct casebook *book, const struct care_claim 
     struct entry *entry = casebook_entry(book, c, KIND_MOVE);
     entry->no = field_int(row, "no");
     entry->proposed_by = keep(book, row, "first");
-    entry->reason = keep(book, row, "reason");
+    entry->reason = field_has(row, "grounds_at") ? NULL : keep(book, row, "reason");
     if (strcmp(field_text(row, "budget"), c->budget) != 0) {
         entry->to_budget = keep(book, row, "budget");
         entry->moved = c->paid;
@@ -320,8 +332,11 @@ static void link_by_client(const struct casebook *book)
 
 err casebook_read(struct casebook *book)
 {
-    struct reading reading = {.book = book};
+    json_auto_t *proposals = json_object();
+    struct reading reading = {.book = book, .proposals = proposals};
     book->count = 0;
+    /* First, so that a proposal which is replaced while it is read keeps the earlier number. */
+    TRY(casebook_scan(book, "last_proposal", NULL, take_proposal_number, proposals));
     TRY(casebook_scan(book, "budget", NULL, take_budget, book));
     TRY(casebook_scan(book, "claim", NULL, take_claim, &reading));
     if (book->count > 0) {
@@ -333,7 +348,8 @@ err casebook_read(struct casebook *book)
         qsort(book->claims, book->count, sizeof(struct care_claim *), compare_cases);
         link_by_client(book);
     }
-    return select_claims(book);
+    TRY(select_claims(book));
+    return grounds_read(book);
 }
 
 const char *casebook_confirm_command(struct casebook *book, const char *options,

@@ -21,7 +21,7 @@ static const struct option OPTIONS[] = {
      false},
     {"checksum", "CODE",
      "and if the list has this checksum; needed unless the list only\n"
-     "pays held claims",
+     "pays held claims as they were first proposed",
      false},
     {"kind", "KIND", "only paper, review, recalculation, correction or move", true},
     {"drop", NULL, "reject instead: drop proposals, and withdraw paper claims", false},
@@ -123,13 +123,19 @@ static err list(struct confirm_command *c)
     return err_ok();
 }
 
+/* Whether she may have seen an earlier proposal for the claim, or an earlier attempt at it. */
+static bool replaces_another(const struct entry *e)
+{
+    return e->proposal > 1 || strcmp(strrchr(e->claim->id, '/'), "/1") != 0;
+}
+
 /* Such a list can be checked against the sum of the forms. In any other, one claim's change could
- * make up for another's. */
-static bool only_pays(const struct entries *list)
+ * make up for another's, or other days could have the same sum. */
+static bool is_named_by_total(const struct entries *list)
 {
     for (size_t i = 0; i < list->count; i++) {
         const struct entry *e = list->items[i];
-        if (!entry_is_review(e) || e->after < e->before) {
+        if (!entry_is_review(e) || e->after < e->before || replaces_another(e)) {
             return false;
         }
     }
@@ -145,8 +151,9 @@ static const char *compare_with_options(struct confirm_command *c)
     if (checksum != NULL) {
         return strcmp(checksum, c->shown.checksum) == 0 ? NULL : "the list has another checksum";
     }
-    return only_pays(&c->confirmation.ready) ? NULL
-                                             : "a list with corrections or moves needs --checksum";
+    return is_named_by_total(&c->confirmation.ready)
+               ? NULL
+               : "a list with corrections, moves or replaced proposals needs --checksum";
 }
 
 /* The question may stay open for hours, so the list is made again after the answer. */

@@ -9,7 +9,7 @@
 #include "cli/common/unsigned.h"
 
 static const struct option OPTIONS[] = {
-    {"reason", "TEXT", "propose the list; clients and caregivers read this text", false},
+    {"reason", "TEXT", "propose the list; the clients read this text", false},
     {"dry-run", NULL, "only list, also with --reason", false},
     CASEBOOK_OPTIONS,
     LISTING_OPTIONS,

@@ -33,16 +33,19 @@ static void add_confirmation(struct tasks *tasks, struct task *task)
 {
     struct arena *a = &tasks->book->arena;
     const struct entry *e = task->entry;
+    const json_int_t proposal = e->proposal;
     if (entry_is_review(e)) {
         task_add_step(tasks, task, "confirm",
-                      json_pack("{ss}", "pay", entry_money(a, entry_budget_difference(e))));
+                      json_pack("{sI ss}", "proposal", proposal, "pay",
+                                entry_money(a, entry_budget_difference(e))));
     } else if (e->is_split) {
-        task_add_step(tasks, task, "confirm_split",
-                      json_pack("{ss}", "amount", entry_money(a, e->moved)));
-    } else {
         task_add_step(
-            tasks, task, "confirm_correction",
-            json_pack("{sI ss}", "no", (json_int_t)e->no, "after", entry_money(a, e->after)));
+            tasks, task, "confirm_split",
+            json_pack("{sI ss}", "proposal", proposal, "amount", entry_money(a, e->moved)));
+    } else {
+        task_add_step(tasks, task, "confirm_correction",
+                      json_pack("{sI sI ss}", "no", (json_int_t)e->no, "proposal", proposal,
+                                "after", entry_money(a, e->after)));
     }
 }
 

@@ -55,6 +55,8 @@ static const struct {
     [OBSTACLE_STALE_REVIEW] = {"stale_review", "its facts have changed since it was entered",
                                "withdraw a paper claim with --drop and import the days that still "
                                "count, or send `propose` again with only those"},
+    [OBSTACLE_REPLACED] = {"replaced", "another proposal was made after this list",
+                           "run the command again, and read the new one"},
     [OBSTACLE_NO_PROPOSAL] = {"no_proposal", "it is held for a review that nobody has proposed",
                               "an officer sends `propose`, or allows all its hours with `concordat "
                               "care confirm --propose`"},
@@ -82,6 +84,7 @@ static const struct {
     {"has changed: enter the", OBSTACLE_STALE},
     {"has changed: propose again", OBSTACLE_STALE_REVIEW},
     {"a claim has this number", OBSTACLE_STALE},
+    {"another proposal was made", OBSTACLE_REPLACED},
 };
 
 void entries_add(struct entries *list, struct entry *entry)
@@ -316,6 +319,7 @@ struct list_totals entries_totals(const struct entries *list)
         totals.control += changing_hands(entry) + entry->moved;
         add_text(&hash, entry->claim->id);
         add_text(&hash, entry_paying_budget(entry));
+        sha256_add_u64(&hash, (uint64_t)entry->proposal);
         sha256_add_u64(&hash, (uint64_t)entry->before);
         sha256_add_u64(&hash, (uint64_t)entry->after);
         sha256_add_u64(&hash, (uint64_t)entry->own_after);

@@ -24,8 +24,9 @@ struct care_claim {
     const char *client, *caregiver; /* "" if the officer reads no row that names her */
     int32_t from, through;
     int64_t claimed, paid, own;
-    bool may_top_up; /* from the client's own money */
-    bool is_open;    /* held, or objected to */
+    int64_t proposal; /* the number of its latest proposal */
+    bool may_top_up;  /* from the client's own money */
+    bool is_open;     /* held, or objected to */
     bool is_held, is_paper, is_estate;
     int64_t paper_minutes; /* as entered, of a held paper claim that was compared; otherwise 0 */
     struct sheet_difference sheet_difference;
@@ -66,6 +67,7 @@ enum obstacle {
     OBSTACLE_STALE,
     OBSTACLE_STALE_CORRECTION,
     OBSTACLE_STALE_REVIEW,
+    OBSTACLE_REPLACED,
     OBSTACLE_NO_PROPOSAL,
     OBSTACLE_NOT_DROPPABLE,
     OBSTACLE_REJECTED, /* for another reason, which `detail` has */
@@ -82,6 +84,7 @@ struct entry {
     const char *to_budget; /* NULL unless the days move to another budget */
     bool is_split;         /* only some of its days move */
     int64_t no;            /* of the correction */
+    int64_t proposal;      /* the number that the second officer names */
     unsigned causes;
     const char *proposed_by, *reason; /* NULL unless it waits for a second officer */
     int64_t more_minutes;             /* that may now be due */
@@ -159,8 +162,9 @@ enum { LIST_CHECKSUM_SIZE = 13 };
 
 struct list_totals {
     int64_t before, after, moved;
-    int64_t control;                   /* all money that changes hands, and every move */
-    char checksum[LIST_CHECKSUM_SIZE]; /* of each claim with its amounts, in any order */
+    int64_t control; /* all money that changes hands, and every move */
+    char checksum
+        [LIST_CHECKSUM_SIZE]; /* of each claim with its proposal and amounts, in any order */
 };
 
 struct list_totals entries_totals(const struct entries *list);

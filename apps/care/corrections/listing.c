@@ -75,6 +75,7 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                   "moved", entry_money(a, e->moved), "to_budget", e->to_budget, "proposed_by",
                   e->proposed_by, "reason", e->reason, "more_minutes", (json_int_t)e->more_minutes,
                   "overpaid", entry_money(a, e->overpaid), "lacks_budget", entry_lacks_budget(e));
+    json_set_int(json, "proposal", e->proposal);
     if (e->alternative_to != NULL) {
         json_set_text(json, "alternative_to", e->alternative_to);
     }
@@ -352,7 +353,7 @@ static void print_amounts(const struct listing *l, const struct entries *list)
          t.moved > 0 ? arena_printf(a, "moves %s", entry_money(a, t.moved)) : ""}};
     print_rows(rows, list->count + 2);
     if (lacks_budget) {
-        puts("  (*) Warning: no budget covers some paid days. If another funder is about to take "
+        puts("  (*) No budget covers some paid days. If another funder is about to take "
              "over, wait for\n      its grant and recalculate then: a cut now means a recovery and "
              "a second claim, and after\n      the grant the days only move.");
     }

@@ -4,6 +4,7 @@ care_app_sources += files(
   'cmd_care_recalculate.c',
   'confirmation.c',
   'entry.c',
+  'grounds.c',
   'listing.c',
   'recalculation.c',
   'shared_days.c',

@@ -263,6 +263,7 @@ static void sort_finding(struct recalculation *r, const struct finding *f)
         entry_set_own(earlier_proposal(e->claim), e->own_after);
     }
     if (is_change(f)) {
+        e->proposal++; /* as the event will */
         entries_add(f->waits ? &r->waiting : &r->changes,
                     f->waits ? earlier_proposal(e->claim) : e);
         return;

@@ -349,6 +349,11 @@ static void on_paper(void *papers, struct table_row *row)
     json_set_int(papers, field_text(row, "id"), field_day(row, "received"));
 }
 
+static void on_proposal(void *proposals, struct table_row *row)
+{
+    json_set_int(proposals, field_text(row, "id"), field_int(row, "no"));
+}
+
 static void on_draft(void *ctx, struct table_row *row)
 {
     struct cases *c = ctx;
@@ -357,6 +362,16 @@ static void on_draft(void *ctx, struct table_row *row)
                                  .after = field_money(row, "after"),
                                  .is_recalculated = field_has(row, "causes")};
     map_put(&c->drafts, bytes_text(field_text(row, "id")), draft);
+}
+
+static err load_proposals(struct cases *c)
+{
+    json_auto_t *proposals = json_object();
+    TRY(cases_scan(c, "last_proposal", NULL, proposals, on_proposal));
+    for (struct case_claim *claim = c->waiting_papers; claim != NULL; claim = claim->next_waiting) {
+        claim->proposal = json_get_int(proposals, claim->id);
+    }
+    return err_ok();
 }
 
 err cases_load_claims(struct cases *c)
@@ -368,7 +383,8 @@ err cases_load_claims(struct cases *c)
         TRY(cases_scan(c, "paper", NULL, c->papers, on_paper));
         TRY(cases_scan(c, "draft", NULL, c, on_draft));
     }
-    return cases_scan(c, "claim", NULL, c, on_claim);
+    TRY(cases_scan(c, "claim", NULL, c, on_claim));
+    return c->waiting_papers != NULL ? load_proposals(c) : err_ok();
 }
 
 struct loading_days {

@@ -63,6 +63,7 @@ struct case_claim {
     int64_t claimed, paid, waiting; /* paid: from the budget and own money */
     int64_t own;                    /* the part of `paid` that is own money */
     int64_t proposed;               /* what a first officer would have the budget add */
+    int64_t proposal;               /* of a paper claim that waits: the number of its proposal */
     bool is_reviewed, is_proposed;
     bool is_paper;            /* known only to officers, and only of recorded claims */
     int32_t received;         /* of such a paper claim */

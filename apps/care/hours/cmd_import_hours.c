@@ -32,7 +32,7 @@ static const struct option OPTIONS[] = {
     {"allow-after-death", NULL, "enter days after the client's death, for a review", false},
     {"replace", NULL, "file unpaid months again if their hours or outcome differ", false},
     {"correct", NULL, "correct decided claims that differ or are due more; officers only", false},
-    {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
+    {"reason", "TEXT", "reason for the corrections, which the client reads", false},
     {"handed-over", NULL, "enter the timesheets that wait, instead of a file; officers only",
      false},
     {"older-than", "DAYS", "only timesheets that have waited so long; default: 7", false},

@@ -27,6 +27,7 @@ static struct entry *entry_of(struct arena *a, const struct period *p)
         .id = period_claim_id(p, a), .budget = claim->budget, .own = claim->own};
     *entry = (struct entry){.claim = listed,
                             .kind = KIND_PAPER,
+                            .proposal = period_is_filed(p) ? 1 : claim->proposal,
                             .before = claim->paid,
                             .after = claim->paid + claim->proposed,
                             .own_after = claim->own};

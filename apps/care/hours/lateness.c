@@ -38,9 +38,9 @@ static void check_late_period(const struct hours_requests *r, struct period *p)
     }
     if (p->role == ROLE_HOLDER && period_has_reason(p, "R03") &&
         civil_day_month(p->before) != p->before) {
-        find_warning(r->findings, at, id,
-                     "the term for this part of a month runs from the part's last day; for a paper "
-                     "claim that an officer enters, it runs from the end of the month");
+        find_note(r->findings, at, id,
+                  "the term for this part of a month runs from the part's last day; for a paper "
+                  "claim that an officer enters, it runs from the end of the month");
     }
 }
 

@@ -183,8 +183,8 @@ static void check_name(const struct matcher *m, const struct visit *v, const cha
 {
     const char *stored = cases_name_of(m->cases, party);
     if (written[0] != '\0' && stored == NULL) {
-        find_warning(m->findings, &v->at, bytes_text(written),
-                     "this name is not checked, since no stored people list has the person");
+        find_note(m->findings, &v->at, bytes_text(written),
+                  "this name is not checked, since no stored people list has the person");
     } else if (written[0] != '\0' && !names_agree(written, stored)) {
         find_fault(m->findings, &v->at, bytes_text(written),
                    "this row is about %s, whose name is %s; correct the number or the name", party,
@@ -241,9 +241,9 @@ static void check_terms(const struct matcher *m, const struct match *it,
         return;
     }
     if (v->is_rounded && llabs(v->amount - due) * 60 <= it->rate) {
-        find_warning(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
-                     "this is claimed instead of the row's amount, because the duration is rounded "
-                     "to whole minutes");
+        find_note(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
+                  "this is claimed instead of the row's amount, because the duration is rounded "
+                  "to whole minutes");
     } else {
         find_fault(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
                    "this is what the hours cost at the rate, but the row has another amount; check "
@@ -316,17 +316,18 @@ static void report_repeats(const struct matcher *m, const struct match *all, siz
         if (latest == NULL || latest->agreement != it->agreement) {
             latest = NULL;
         }
-        if (has_times && latest != NULL && v->start_s < latest->visit->end_s &&
-            !m->options->allows_overlaps) {
+        const struct match *repeated = NULL;
+        if (has_times && latest != NULL && v->start_s < latest->visit->end_s) {
+            repeated = latest;
+        } else if (!has_times && it > all && compare_visits(it - 1, it) == 0) {
+            repeated = it - 1;
+        }
+        if (repeated != NULL && !m->options->allows_overlaps) {
             find_fault(m->findings, &v->at, bytes_of(NULL, 0),
                        "this visit repeats or overlaps that of line %llu; correct it, or give "
                        "--allow-overlaps if both count",
-                       (unsigned long long)latest->visit->at.line);
+                       (unsigned long long)repeated->visit->at.line);
             findings_suggest(m->findings, "allow-overlaps", NULL);
-        } else if (!has_times && it > all && compare_visits(it - 1, it) == 0) {
-            find_warning(m->findings, &v->at, bytes_of(NULL, 0),
-                         "this row equals line %llu; both count, as two visits",
-                         (unsigned long long)it[-1].visit->at.line);
         }
         if (has_times && (latest == NULL || v->end_s > latest->visit->end_s)) {
             latest = it;
@@ -413,9 +414,8 @@ struct care_days match_visits(struct cases *c, const struct visits *visits,
     for (const struct visit *v = visits->items; v < visits->items + visits->count; v++) {
         if (is_for_other_funder(c, v)) {
             days.other_funder_lines[days.strange_count++] = v->at.line;
-            find_warning(
-                f, &v->at, bytes_of(NULL, 0),
-                "this row is LEFT OUT, since it is another funder's; its officer enters it");
+            find_note(f, &v->at, bytes_of(NULL, 0),
+                      "this row is LEFT OUT, since it is another funder's; its officer enters it");
         } else {
             count += match_visit(&m, v, &all[count]);
         }

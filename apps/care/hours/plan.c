@@ -145,13 +145,14 @@ static bool check_budget(const struct planner *p, const struct care_day *d,
                    "this client has no such budget on this day, or %s may not read it",
                    p->cases->signer);
     } else if (count == 0) {
-        find_warning(p->findings, &d->at, party,
-                     "this day is LEFT OUT, since no budget that %s reads covers it; after a move, "
-                     "the other funder enters it",
-                     p->cases->signer);
+        find_left_out(
+            p->findings, &d->at, party,
+            "this day is LEFT OUT, since no budget that %s reads covers it; after a move, "
+            "the other funder enters it",
+            p->cases->signer);
     } else if (d->day <= budget->paid_through) {
-        find_warning(p->findings, &d->at, party,
-                     "this day is LEFT OUT, since it was paid before the budget was imported");
+        find_note(p->findings, &d->at, party,
+                  "this day is LEFT OUT, since it was paid before the budget was imported");
     } else {
         return true;
     }
@@ -275,13 +276,27 @@ static void compare_with_sheet(const struct planner *pl, const struct period *p,
     }
 }
 
-/* The other agreement's live claim that has the day for the same caregiver, or NULL. */
+/* Nobody reads the kinds of a claim, so all that are agreed count. */
+static bool agrees_same_care(const struct care_day *d, const struct agreement_version *other)
+{
+    for (size_t i = 0; i < d->part_count; i++) {
+        for (size_t k = 0; k < other->kind_count; k++) {
+            if (strcmp(d->parts[i].kind, other->kinds[k]) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The other agreement's live claim that has the day for the same caregiver and care, or NULL. */
 static err find_sharing_claim(struct cases *c, const struct care_day *d,
                               const struct case_agreement *other, const struct case_claim **ret)
 {
     *ret = NULL;
-    if (other == d->agreement || strcmp(case_wording_on(other, d->day)->caregiver,
-                                        case_wording_on(d->agreement, d->day)->caregiver) != 0) {
+    const struct agreement_version *w = case_wording_on(other, d->day);
+    if (other == d->agreement || !agrees_same_care(d, w) ||
+        strcmp(w->caregiver, case_wording_on(d->agreement, d->day)->caregiver) != 0) {
         return err_ok();
     }
     for (struct case_claim *claim = other->claims; claim != NULL; claim = claim->next) {
@@ -297,7 +312,7 @@ static err find_sharing_claim(struct cases *c, const struct care_day *d,
 }
 
 /* An agreement whose number is corrected is a new one, so the contract would pay its days again. */
-static err compare_with_other_agreements(const struct planner *pl, const struct period *p)
+static err compare_with_other_agreements(const struct planner *pl, struct period *p)
 {
     for (size_t i = 0; i < p->day_count; i++) {
         for (const struct case_agreement *other = p->agreement->holder->agreements; other != NULL;
@@ -307,10 +322,11 @@ static err compare_with_other_agreements(const struct planner *pl, const struct 
             if (claim != NULL) {
                 char date[CIVIL_DATE_TEXT_MAX];
                 civil_day_print(p->days[i]->day, date);
-                find_warning(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
-                             "this caregiver's hours are ALSO CLAIMED in %s, first on %s; if they "
-                             "are the same hours, remove them from the file",
-                             claim->id, date);
+                p->is_refused = true;
+                find_fault(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
+                           "this caregiver's care is already claimed in %s, first on %s; remove "
+                           "those days, or correct that claim to have all their hours",
+                           claim->id, date);
                 return err_ok();
             }
         }
@@ -321,22 +337,23 @@ static err compare_with_other_agreements(const struct planner *pl, const struct 
 static void note_decided(const struct planner *pl, const struct period *p, const char *id)
 {
     if (p->role == ROLE_OFFICER) {
-        find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
-                     "this claim is decided with other hours, and is not filed again; to propose a "
-                     "correction, give --correct --reason TEXT");
+        find_left_out(
+            pl->findings, &p->days[0]->at, bytes_text(id),
+            "this claim is decided with other hours, and is not filed again; to propose a "
+            "correction, give --correct --reason TEXT");
         findings_suggest(pl->findings, "correct", NULL);
     } else {
-        find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
-                     "this claim has other hours, and is not filed again; the client reports the "
-                     "mistake, and an officer imports the file with --correct");
+        find_left_out(pl->findings, &p->days[0]->at, bytes_text(id),
+                      "this claim has other hours, and is not filed again; the client reports the "
+                      "mistake, and an officer imports the file with --correct");
     }
 }
 
 static void note_waiting(const struct planner *pl, const struct period *p, const char *id)
 {
-    find_warning(pl->findings, &p->days[0]->at, bytes_text(id),
-                 "other hours were sent for this period, and are not paid; give --replace to send "
-                 "these instead");
+    find_left_out(pl->findings, &p->days[0]->at, bytes_text(id),
+                  "other hours were sent for this period, and are not paid; give --replace to send "
+                  "these instead");
     findings_suggest(pl->findings, "replace", NULL);
 }
 
@@ -377,9 +394,10 @@ static err decide_sheet(const struct planner *pl, struct period *p)
     const bool is_same_sheet = sheet != NULL && is_same(p, &sheet->days);
     const bool is_returned = sheet != NULL && sheet->is_returned && p->recorded == NULL;
     if (is_returned && is_same_sheet && !pl->options->replaces) {
-        find_warning(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-                     "the client has returned these hours; correct them, or give --replace to send "
-                     "them again");
+        find_left_out(
+            pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+            "the client has returned these hours; correct them, or give --replace to send "
+            "them again");
     } else if (is_claimed_so || (is_same_sheet && !is_returned)) {
         p->action = PERIOD_UNCHANGED;
     } else if (p->recorded != NULL) {
@@ -470,20 +488,20 @@ static err decide_claim(const struct planner *pl, struct period *p)
     const bool is_unchanged = is_same_claim(p);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
     if (is_withdrawn && is_unchanged && !replaces) {
-        find_warning(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                     "this claim was withdrawn; give --replace to file the same hours again");
+        find_note(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                  "this claim was withdrawn; give --replace to file the same hours again");
     } else if (!is_withdrawn && is_unchanged) {
         p->repeats_claim = !has_other_months(p);
         p->repeats_draft = p->repeats_claim && is_same_draft(p);
     } else if (!is_withdrawn && has_other_months(p)) {
-        find_warning(
+        find_left_out(
             pl->findings, &p->days[0]->at, bytes_text(old->id),
             "this claim has other hours, and days in further months; to change it, put all "
             "of them in the file");
     } else if (is_open && (strcmp(old->status, "held") != 0 || old->paid > 0)) {
-        find_warning(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                     "this claim has other hours, and is under review; it can be corrected once "
-                     "that is decided");
+        find_left_out(pl->findings, &p->days[0]->at, bytes_text(old->id),
+                      "this claim has other hours, and is under review; it can be corrected once "
+                      "that is decided");
     } else if (is_withdrawn || (replaces && (is_open || !case_claim_is_alive(old)))) {
         period_file_again(p);
     } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
@@ -517,8 +535,7 @@ static err decide_cancelled(const struct planner *pl, const struct care_day *d)
     }
     if (claim == NULL || !case_claim_is_alive(claim) ||
         words_have("held objected", claim->status)) {
-        find_warning(pl->findings, &d->at, bytes_of(NULL, 0),
-                     "this row has no hours and is skipped");
+        find_note(pl->findings, &d->at, bytes_of(NULL, 0), "this row has no hours and is skipped");
         return err_ok();
     }
     if (hours_plan_find(pl->plan, claim) != NULL) {
@@ -570,7 +587,7 @@ err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings
 {
     const struct planner p = {.cases = c, .findings = f, .plan = plan};
     for (size_t i = 0; i < plan->count; i++) {
-        const struct period *one = &plan->periods[i];
+        struct period *one = &plan->periods[i];
         const bool claims = period_is_filed(one) || one->action == PERIOD_CORRECT;
         for (const struct case_sheet *s = one->agreement->sheets; s != NULL && claims;
              s = s->next) {

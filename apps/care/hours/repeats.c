@@ -76,7 +76,7 @@ static bool may_correct(const struct repeats *r, const struct period *p)
             continue;
         }
         if (r->options->corrects && old->is_reviewed && has_cut_day(old)) {
-            find_warning(
+            find_left_out(
                 r->findings, &p->days[i]->at, claim_name(p),
                 "a review has refused hours of this day, so the claim is not judged "
                 "again; to correct its other days, enter only the hours that were allowed");
@@ -130,8 +130,8 @@ static void decide_filing(const struct repeats *r, struct period *p, const struc
                      "again");
         findings_suggest(r->findings, "replace", NULL);
     } else if (now->is_late && r->options->replaces) {
-        find_warning(r->findings, at, claim_name(p),
-                     "this claim is late with these dates, and is not filed again");
+        find_left_out(r->findings, at, claim_name(p),
+                      "this claim is late with these dates, and is not filed again");
     }
 }
 
@@ -182,9 +182,10 @@ static void decide_correction(const struct repeats *r, struct period *p, const s
         p->action = PERIOD_DROP;
     } else if (has_wrong_draft) {
         p->action = PERIOD_CHANGED;
-        find_warning(r->findings, at, claim_name(p),
-                     "a correction with other hours or another amount waits for this claim; if the "
-                     "file is right, give --correct --reason TEXT");
+        find_left_out(
+            r->findings, at, claim_name(p),
+            "a correction with other hours or another amount waits for this claim; if the "
+            "file is right, give --correct --reason TEXT");
         findings_suggest(r->findings, "correct", NULL);
     } else if (is_due) {
         find_warning(r->findings, at, claim_name(p),

@@ -159,14 +159,14 @@ struct hours_unread hours_unread_find(struct list *l, const struct hours_columns
         }
         u.items[u.count++] = (struct unread_column){i, meaning_of(l, columns, i)};
         if (heads_billable(heading) && !has_cell(l, i, YES) && has_cell(l, i, NO)) {
-            find_warning(l->findings, LIST_AT(l, &l->header), heading,
-                         "no row is marked as billable, so the mark is taken to be unused and ALL "
-                         "hours are claimed; remove any rows that must not be paid");
+            find_fault(l->findings, LIST_AT(l, &l->header), heading,
+                       "no row is marked as billable; mark those that are to be paid, or remove "
+                       "this column if it is not in use");
         } else if (heading.size > 0) {
-            find_warning(l->findings, NULL, heading, "these columns are not sent to the ledger");
+            find_note(l->findings, NULL, heading, "these columns are not sent to the ledger");
         } else if (list_has_values(l, i)) {
-            find_warning(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
-                         "column %u has no heading, and is not read", i + 1);
+            find_note(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
+                      "column %u has no heading, and is not read", i + 1);
         }
     }
     return u;
@@ -361,8 +361,9 @@ void hours_unread_check_break(const struct hours_unread *u, const struct row *ro
         }
     }
     if (break_s > 0 && (minutes * 60) + break_s - t->elapsed_s >= 60) {
-        find_warning(u->list->findings, LIST_AT(u->list, row), list_text(row, u->duration),
-                     "this is more than the time from start to end less the break, and counts; "
-                     "correct it unless the break is paid");
+        find_fault(u->list->findings, LIST_AT(u->list, row), list_text(row, u->duration),
+                   "this is more than the time from start to end less the break; correct it, or "
+                   "give --column break= if breaks are paid");
+        findings_suggest(u->list->findings, "column", NULL);
     }
 }

@@ -259,8 +259,8 @@ static void read_times(const struct reader *r, const struct row *row, int32_t en
         refuse_span(r, row, HOURS_END);
         v->end_s = v->start_s;
     } else if (day_at(zone_local(zone, v->end_s) - 1) != v->day) {
-        find_warning(f, &v->at, cell_of(r, row, HOURS_END)->text,
-                     "this visit ends after midnight, and counts for the day on which it began");
+        find_note(f, &v->at, cell_of(r, row, HOURS_END)->text,
+                  "this visit ends after midnight, and counts for the day on which it began");
     }
 }
 
@@ -284,13 +284,13 @@ static void settle_minutes(const struct reader *r, const struct row *row, struct
     } else if (!is_stated) {
         v->minutes = (elapsed_s + 30) / 60;
         if (elapsed_s % 60 != 0) {
-            find_warning(f, &v->at, cell_of(r, row, HOURS_END)->text,
-                         "this duration is rounded to whole minutes");
+            find_note(f, &v->at, cell_of(r, row, HOURS_END)->text,
+                      "this duration is rounded to whole minutes");
         }
     } else if (elapsed_s > 0 && excess_s >= 60) {
         find_fault(f, &v->at, stated, "this is more than the time from start to end");
     } else if (v->minutes > 0 && excess_s <= -60) {
-        find_warning(f, &v->at, stated, "this is less than the time from start to end, and counts");
+        find_note(f, &v->at, stated, "this is less than the time from start to end, and counts");
     }
 }
 
@@ -380,8 +380,8 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
         find_fault(l->findings, &ret->at, cell_of(r, row, HOURS_AMOUNT)->text,
                    "this row has an amount but no hours; only hours of care can be claimed");
     } else if (ret->minutes == 0 && l->findings->fault_count == 0 && !is_cancelled(r, row, ret)) {
-        find_warning(l->findings, &ret->at, cell_of(r, row, HOURS_DAY)->text,
-                     "this row has no hours and is skipped");
+        find_note(l->findings, &ret->at, cell_of(r, row, HOURS_DAY)->text,
+                  "this row has no hours and is skipped");
     }
     return ret->minutes > 0 && ret->day != NO_DAY;
 }

@@ -5,6 +5,7 @@ office_sources += files(
   'floors_step.c',
   'history_step.c',
   'holds_step.c',
+  'overpayments_step.c',
   'parties_step.c',
   'report.c',
   'rows_step.c',

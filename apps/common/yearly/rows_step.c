@@ -80,21 +80,12 @@ static err check_readers(struct yearly *y, const struct yearly_contract *c, bool
 
 static void note_counts(struct yearly *y, const struct yearly_contract *c, const json_t *table)
 {
-    const long long due = json_get_int(table, "due");
     if (json_get_int(table, "open") > 0) {
         yearly_tell(
             y, "notes", c,
             "STILL OPEN counts old rows whose case is undecided, unpaid or still running, or "
             "has changed since the floor. Once the floor has risen, `concordat submit CONTRACT "
             "forget_TABLE --dry-run` with a row's keys says why it stays");
-    }
-    /* Care cannot read the recovery contract, so only its funders can tell. */
-    if (due > 0 && strcmp(json_get_text_or_null(table, "table"), "overpaid") == 0) {
-        yearly_tell(y, "notes", c,
-                    "claims with an overpayment %s: %lld. A recovery that has been proposed stays, "
-                    "but no other can be proposed afterwards%s",
-                    y->is_preview ? "would go" : "have gone", due,
-                    y->is_preview ? "; check the table `overpaid` before you agree" : "");
     }
 }
 

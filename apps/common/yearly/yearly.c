@@ -145,6 +145,7 @@ static err run_steps(struct yearly *y)
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         TRY(yearly_note_problem(y, c, agreements_step(y, c)));
     }
+    TRY(for_each_selected(y, overpayments_step));
     TRY(for_each_selected(y, rows_step));
     TRY(for_each_source_first(y, rows_step_finish));
     TRY(for_each_source_first(y, files_step));

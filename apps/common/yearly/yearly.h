@@ -1,6 +1,6 @@
 /* One institution's yearly run, or its preview (docs/how-to/govern/prune-history.md).
  *
- *   holds > floors > agreements > rows > files > parties > history
+ *   holds > floors > agreements > overpayments > rows > files > parties > history
  *
  * Each step works from the ledger and the directory as it finds them, so a run can be interrupted
  * and repeated. What another institution must do first is a *wait*. A *problem* is a failure that
@@ -60,6 +60,8 @@ err floors_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 /* Also for a contract that is not selected, since an admitted funder has no role. */
 err agreements_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+
+err overpayments_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 err rows_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 

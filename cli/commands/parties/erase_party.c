@@ -211,8 +211,8 @@ static void print_report(const json_t *groups, const json_t *kinds)
     }
     puts(
         "Not listed: requests that concern this party but neither have her signature nor name her\n"
-        "in their effects, such as a proposed correction of her care claim. Find those with\n"
-        "`concordat ledger watch`, and erase them with `concordat erasure new request`.");
+        "in their effects. Find those with `concordat ledger watch`, and erase them with\n"
+        "`concordat erasure new request`.");
     puts("Rows, postings and other recorded effects are never erased.");
 }
 

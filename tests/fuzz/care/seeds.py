@@ -7,7 +7,6 @@ SCHEME = """name: a
 title: A
 zone: UTC
 effective: 2026-01-01
-upgrade_from: 2026-01-01
 laws: [Wlz, SGB XI]
 payer: p
 board: b

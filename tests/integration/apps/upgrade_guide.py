@@ -294,8 +294,6 @@ def templates(bench):
 def upgrade_contracts(bench, story, books):
     before = templates(bench)
     settings = (story.folder / "scheme.yaml").read_text("utf-8")
-    first_day = re.search(r"(?m)^effective: (.*)", settings)[1]
-    settings += f"upgrade_from: {first_day}\n"
     Path(bench.folder, "rijnstad.yaml").write_text(settings, "utf-8")
     shutil.copy(story.folder / "people.csv", bench.folder)
     for step in 2, 3:

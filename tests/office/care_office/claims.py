@@ -169,7 +169,8 @@ class Claims:
         self.ledger.tell(first, CARE, "propose", id=claim.id, allow=[
             {"day": line.day, "minutes": min(line.allowed, held[str(line.day)])}
             for line in part.lines if str(line.day) in held])
-        self.ledger.tell(second, CARE, "confirm", id=claim.id, pay=self.row(claim)["pay"])
+        self.ledger.tell(second, CARE, "confirm", id=claim.id, pay=self.row(claim)["pay"],
+                         proposal=self.ledger.proposal(second, claim.id))
         row = self.row(claim)
         self.record(claim, part, claim.budget, cents_of(row["paid"]), cents_of(row["own"]))
 
@@ -219,7 +220,7 @@ class Claims:
                          allow=[{"day": line.day, "minutes": line.allowed} for line in part.lines]
                          if allow else None)
         self.ledger.tell(second, CARE, "confirm_correction", id=claim.id, no=claim.corrections,
-                         after=euros(paid + own))
+                         proposal=self.ledger.proposal(second, claim.id), after=euros(paid + own))
         self.record(claim, part, budget, paid, own)
 
     def is_outdated(self, claim: Claim, part: Part) -> bool:

@@ -89,6 +89,10 @@ class Ledger(abc.ABC):
         """By the last field of their keys."""
         return {keys[-1]: row for keys, row in self.table(reader, contract, table, key).items()}
 
+    def proposal(self, officer: str, claim: str) -> int:
+        """The number of what waits for a second officer."""
+        return int(self.rows(officer, CARE, "last_proposal", claim)[claim]["no"])
+
     @abc.abstractmethod
     def go(self, day: date) -> None:
         """Moves the calendar forward."""

@@ -199,7 +199,7 @@ class Office(Institutions):
     def correct_claim(self, client, no, count):
         self.enter_correction(client, no, count)
         self.tell(SECOND_REVIEWER, CARE, "confirm_correction", id=claim_of(client), no=no,
-                  after=f"{count * DAY_EUR} EUR")
+                  proposal=no, after=f"{count * DAY_EUR} EUR")
 
     def recover(self, client):
         who, amount = client.name, f"{DAY_EUR} EUR"

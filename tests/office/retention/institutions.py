@@ -17,6 +17,7 @@ SCHEME_DAY = f"{FIRST_YEAR - 1}-01-01"  # `care apply` begins a year before the 
 LAST_DAY = "2099-01-01"
 HEARTBEATS_S = 1
 NEIGHBORS = 27  # meters of one member, who stays; the community then has 30
+HIGHEST_RATE = "50 EUR/h"
 
 
 def write_settings(path, settings):
@@ -96,20 +97,23 @@ class Institutions:
         self.town.council.run("contract", "deploy", TEMPLATES / "released/0.6/directory.rules")
         for who, institution in (REVIEWER, OFFICE), (SECOND_REVIEWER, CITY):
             self.tell(institution, REGISTERS, "appoint", who=who, until=LAST_DAY)
+        self.tell([OFFICE, CITY], REGISTERS, "set_cap", law="Wmo", kind="informal", since=FIRST_DAY,
+                  rate=HIGHEST_RATE)
         self.add_tax()
         self.found_community()
 
-    def apply_scheme(self, funders, **more):
+    def apply_scheme(self, funders):
         """Each runs `care apply`, and does what its last lines ask of the others."""
         officers = {OFFICE: [REVIEWER], CITY: [SECOND_REVIEWER], VILLAGE: []}
         templates = {template: name for name, (template, _, _) in CONTRACTS.items() if name != TAX}
         terms = {template: {"keep_years": YEARS_KEPT} for template in templates}
         terms["mandates"]["longest_years"] = 2
         path = self.town.folder / "scheme.yaml"
-        write_settings(path, more | {
+        write_settings(path, {
             "name": "town", "zone": "Europe/Amsterdam", "effective": SCHEME_DAY,
             "laws": ["Wlz", "Wmo"], "contracts": templates, "terms": terms, "office": OFFICE,
             "city": CITY, "council": CITY, "court": COURT, "auditor": AUDITOR, "payer": PAYER,
+            "rates": {"Wmo": {"informal": [f"{HIGHEST_RATE} from {SCHEME_DAY}"]}},
             "funders": {funder: {"officers": dict.fromkeys(officers[funder], LAST_DAY)}
                         for funder in funders}})
         for funder in funders:

@@ -225,9 +225,8 @@ def an_earlier_scheme_is_upgraded(bench):
     bench.run("care", "new", "old", "--from", old.care, "--out", old.file)
     write(old, "old.yaml", read(old.file).decode().replace(
         "\nfunders:\n", "\nfunders:\n  old.third:\n    officers: {old.t1: 2099-12-31}\n"))
-    partial = write(old, "partial.yaml", re.sub("upgrade_from: .*", "", read(old.file).decode()))
-    check("write `upgrade_from: 2024-01-01`" in bench.run("care", "apply", partial, code=2).stderr,
-          "no day keeps a version that would ignore a funder's own doubts")
+    refused = bench.run("care", "apply", old.file, "--effective=2025-01-01", code=2)
+    check("upgrade without --effective" in refused.stderr, "no day keeps an earlier version")
     request = os.path.join(old.folder, "upgrade.request")
     result = bench.json("care", "apply", old.file, "--out", request)
     equal(sum(step.startswith("upgrade old.") and step.endswith(" from 2024-01-01")

@@ -125,6 +125,9 @@ def set_up(story):
     story.deploy("care", contract_settings("care"))
     o = Office(story)
     until = story.today() + YEAR
+    for law in "Wmo", "Jw":
+        story.submit([OFFICE, CITY], REGISTERS, "set_cap", law=law, kind="formal", rate="60 EUR/h",
+                     since=month(story, -6))
     story.submit([OFFICE, CITY], REGISTERS, "admit_funder", who=VILLAGE)
     story.submit([CITY, COURT], DOCUMENTS, "entitle", type="approval of agreements", who=VILLAGE,
                  since=story.today(), until=until)
@@ -205,6 +208,8 @@ def paper_claims(o):
                                           (4, o.day(3), "22:00", "02:00"),
                                           (4, o.day(4), "01:00", "03:00")]),
           "visits that overlap after midnight are named")
+    twice = [("Client", "Date", "Hours"), (4, o.day(3), 1), (4, o.day(3), 1)]
+    check("line 2" in o.refusal(OFFICER, twice), "so are equal rows")
     equal(o.periods(OFFICER, [("Agreement", "Date", "Hours"), ("007", o.day(3), 1)], "--dry-run"),
           [(f"{SECOND}/1/1", "file")], "an agreement is found by its number")
     fields = ("claim", "status", "reasons", "waiting")
@@ -236,7 +241,7 @@ def correction(o):
     rows = [head, ("a3", o.day(4), 1), ("a3", o.day(6), 2), ("a3", o.day(7), 2)]
     o.run(OFFICER, rows, f"--received={o.second}")
     o.send(OFFICER, CARE, ("propose", dict(id=claim, allow=[dict(day=o.day(6), minutes=120)])))
-    o.send(CITY_OFFICER, CARE, ("confirm", dict(id=claim, pay="40 EUR")))
+    o.send(CITY_OFFICER, CARE, ("confirm", dict(id=claim, proposal=2, pay="40 EUR")))
     rows[2] = ("a3", o.day(6), 3)
     check("--correct" in o.refusal(OFFICER, rows, "--replace", code=1),
           "a decided claim is never filed twice")
@@ -248,11 +253,13 @@ def correction(o):
              for number, minutes in ((4, 60), (6, 120))]
     o.send(OFFICER, CARE, ("correct_claim", dict(id=claim, no=1, lines=lines, grounds="Agreed",
                                                  allow=[dict(day=o.day(4), minutes=60)])))
-    o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=1, after="60 EUR")))
+    o.send(CITY_OFFICER, CARE, ("confirm_correction",
+                                dict(id=claim, no=1, proposal=3, after="60 EUR")))
     equal(o.periods(OFFICER, rows[:3], *CORRECT, fields=("action", "corrected_to")),
           [("correct", "80.00 EUR")], "--correct keeps the officers' exception")
     equal(o.periods(OFFICER, rows[:3], *CORRECT), [(claim, "unchanged")], "and is safe to repeat")
-    o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=2, after="80 EUR")))
+    o.send(CITY_OFFICER, CARE, ("confirm_correction",
+                                dict(id=claim, no=2, proposal=4, after="80 EUR")))
     equal(o.periods(OFFICER, rows[:3]), [(claim, "unchanged")], "then the ledger equals the file")
 
 
@@ -265,7 +272,7 @@ def estate(o):
           [("R19 R21",)], "an option leaves it to a review")
     check(", estate" in o.run(OFFICER, rows[:2]).stdout, "an estate's claim is marked")
     check(o.rows(OFFICER, "paper")["a4/1/1",]["estate"], "the last month is the estate's")
-    o.send(CITY_OFFICER, CARE, ("confirm", dict(id="a4/1/1", pay="20 EUR")))
+    o.send(CITY_OFFICER, CARE, ("confirm", dict(id="a4/1/1", proposal=1, pay="20 EUR")))
     equal(o.periods(OFFICER, rows, "--correct", "--reason=Misread", "--dry-run",
                     fields=("corrected_to",)),
           [("20.00 EUR",)], "a correction does not pay the day after the death either")
@@ -275,12 +282,15 @@ def renumbered_agreement(o):
     """Client 3's agreement is entered again under another number, and so are its hours."""
     o.send(OFFICE, DOCUMENTS, o.agreement(3, id="a3b"))
     rows = [("Agreement", "Date", "Hours"), ("a3b", o.day(5), 1), ("a3b", o.day(6), 3)]
-    check(f"ALSO CLAIMED in a3/1/1, first on {o.day(6)}" in
-          o.run(OFFICER, rows, f"--received={o.second}").stderr,
-          "the import names the day that her caregiver was paid for")
+    check(f"already claimed in a3/1/1, first on {o.day(6)}" in o.enter(rows, code=2).stderr,
+          "the import refuses the day that her caregiver was paid for")
+    o.send(OFFICER, CARE, ("submit", dict(
+        agreement_id="a3b", budget_id="b3", no=1, attempt=1, since=o.day(5), before=o.second,
+        handed_over=o.second, received=o.second,
+        lines=[dict(day=o.day(6), minutes=180, rate="20 EUR/h", care="personal_care")])))
     confirm = "care", "confirm", CARE, "--agreement=a3b", "--dry-run"
     equal(o.story.query(*confirm, party=CITY_OFFICER)["entries"][0]["also_claimed"],
-          {"claim": "a3/1/1", "first_day": str(o.day(6))}, "so does the second officer's list")
+          {"claim": "a3/1/1", "first_day": str(o.day(6))}, "the second officer's list names it")
     check("ALSO CLAIMED" in o.story.run(*confirm, party=CITY_OFFICER), "also in its text")
     o.send(OFFICER, CARE, ("withdraw", dict(id="a3b/1/1")))
 
@@ -292,7 +302,7 @@ def move(o):
     rows = [("Client", "Date", "Hours"), (5, o.day(15), 1), (5, o.day(16), 2),
             (5, o.day(1, second=True), 3)]
     fields = ("claim", "budget", "minutes")
-    equal(o.periods(OFFICER, rows, fields=fields), [("a5/1/1", "b5", 60)],
+    equal(o.periods(OFFICER, rows, fields=fields, code=1), [("a5/1/1", "b5", 60)],
           "the old funder enters only its own days")
     check("--funder" in o.refusal(VILLAGE_OFFICER, rows), "its numbers are not the new funder's")
     theirs = f"--funder={OFFICE}"
@@ -301,10 +311,10 @@ def move(o):
     full = [(*rows[0], "Agreement", "Rate", "Care"),
             *((*row, "a5", 20, "personal_care") for row in rows[1:])]
     expected = [("a5/2/1", "v5", 120), ("a5/3/1", "v5", 180)]
-    equal(o.periods(VILLAGE_OFFICER, full, theirs, "--dry-run", fields=fields), expected,
+    equal(o.periods(VILLAGE_OFFICER, full, theirs, "--dry-run", fields=fields, code=1), expected,
           "and such a file works")
     o.story.submit(OFFICE, DOCUMENTS, "share_agreement", id="a5", funder=VILLAGE, shared=True)
-    equal(o.periods(VILLAGE_OFFICER, rows, theirs, fields=fields), expected,
+    equal(o.periods(VILLAGE_OFFICER, rows, theirs, fields=fields, code=1), expected,
           "the new funder's numbers follow those that it cannot read")
 
 

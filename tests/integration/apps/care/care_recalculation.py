@@ -105,7 +105,7 @@ def set_up(story):
         story.deploy(template, contract_settings(template))
     o = Office(story)
     until = story.today() + YEAR
-    for law, rate in ("Wlz", 20), ("Jw", 15):
+    for law, rate in ("Wlz", 20), ("Jw", 15), ("Wmo", 20), ("Zvw", 20):
         story.submit([OFFICE, CITY], REGISTERS, "set_cap", law=law, kind="formal",
                      rate=f"{rate} EUR/h", since=o.months[0])
     story.submit([OFFICE, CITY], REGISTERS, "admit_funder", who=VILLAGE)
@@ -304,6 +304,22 @@ def manual_correction(o):
     o.confirm_seen("--drop")
 
 
+def replaced_correction(o):
+    """Both have the same hours and amount."""
+    def propose(day, grounds):
+        o.story.submit(OFFICER, CARE, "correct_claim", id="daan/1/1", no=2, grounds=grounds,
+                       lines=o.claim("daan", 0, days=(day,))[1]["lines"])
+        return o.confirm("--dry-run")
+
+    seen, later = propose(DAYS[0], "The first day"), propose(DAYS[1], "The second day")
+    equal(later["total"], seen["total"], "a correction is replaced by one of the same amount")
+    equal(column(later["entries"], "reason"), {"daan/1/1": "The second day"},
+          "the list has the reason of the later request")
+    check("another checksum" in o.run(CITY_OFFICER, "confirm", "--checksum", seen["checksum"],
+                                      code=1).stderr, "what she saw before does not confirm it")
+    o.confirm_seen("--drop")
+
+
 def stale_proposals(o, name):
     def blocked():
         return column(o.confirm("--client", name, "--dry-run")["blocked"], "obstacle")
@@ -316,7 +332,7 @@ def stale_proposals(o, name):
           "a paper claim is left out after a death in its period")
     o.confirm_seen("--client", name, "--drop")
     o.send(OFFICER, o.care, o.claim(name, 0, days=DAYS[:1], attempt=2))
-    equal(len(o.confirm("--client", name, "--total=200 EUR")["entries"]), 1,
+    equal(len(o.confirm_seen("--client", name)["entries"]), 1,
           "and is entered again with the day before it")
     o.story.submit(OFFICER, o.care, "correct_claim", id=f"{name}/1/2", no=1, grounds="A day more",
                    lines=o.claim(name, 0, days=(4, 9))[1]["lines"])
@@ -457,6 +473,7 @@ def main(bench, _args):
     for scenario in paper_claims, lowered_rate, move, agreement_and_death, competing_claims:
         scenario(o)
     manual_correction(o)
+    replaced_correction(o)
     stale_proposals(o, "stale")
     own_money(o)
     disowned_entry(o)

@@ -112,6 +112,8 @@ def upgrade(story):
           "an upgrade of the recoveries says that care goes first")
     story.run(*command, "care")
     story.run(*command, "care-recovery", "--settings", link)
+    story.submit([OFFICE, CITY], REGISTERS, "set_cap", law="Wlz", kind="informal", rate="30 EUR/h",
+                 since=care.month(story, -1))
     for contract in CARE, RECOVERY:
         story.store_list(contract, PAYER, story.files / "people.csv")
     report, said = export(story, CARE)
@@ -123,9 +125,14 @@ def upgrade(story):
     check("waived=true" in report["left"][0]["why"], "withheld credit comes with the remedy")
 
 
+def confirm(story, officer, event, claim, **seen):
+    row = story.query("row", "list", CARE, f'last_proposal["{claim}"]', party=officer)["row"]
+    story.submit(officer, CARE, event, id=claim, proposal=row["no"], **seen)
+
+
 def correct(story, claim, no, line, after, grounds):
     story.submit(OFFICER, CARE, "correct_claim", id=claim, no=no, lines=[line], grounds=grounds)
-    story.submit(CITY_OFFICER, CARE, "confirm_correction", id=claim, no=no, after=f"{after} EUR")
+    confirm(story, CITY_OFFICER, "confirm_correction", claim, no=no, after=f"{after} EUR")
 
 
 def correct_and_recover(story, claim, line):
@@ -133,7 +140,9 @@ def correct_and_recover(story, claim, line):
     correct(story, claim, 1, line | {"minutes": 120}, 45, "Hours mistyped")
     equal([(row["reason"], row["before"], row["after"])
            for row in rows(story, DAAN, CARE, "correction")],
-          [("Hours mistyped", "270.00 EUR", "45.00 EUR")], "the holder reads the correction")
+          [("", "270.00 EUR", "45.00 EUR")], "the holder reads the correction, which keeps no text")
+    check("Hours mistyped" in story.run("ledger", "watch", "--action=correct_claim", "--json",
+                                        party=DAAN), "she reads its reason in the request")
     equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 949,
           "the budget has the difference back")
     debt = {"ref": "R", "debtor": ELS, "why": "error", "matter": claim}
@@ -184,7 +193,7 @@ def review_open_claim(story, claim):
     story.submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", law="Wlz", kind="formal",
                  rate="60 EUR/h", since=care.month(story, -1))
     equal(proposed(), "42.00 EUR", "the review of an old claim uses the corrected rate")
-    story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
+    confirm(story, CITY_OFFICER, "confirm", claim, pay="42 EUR")
     equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 659.5, "and is paid from the budget")
 
 
@@ -246,10 +255,10 @@ def disown(story, claim, caregiver, day):
                  received=story.today(), adds_to=claim,
                  lines=[{"day": day, "minutes": 120, "rate": rate, "care": kind}])
     story.submit(OFFICER, CARE, "propose", id=paper, allow=[{"day": day, "minutes": 120}])
-    story.submit(CITY_OFFICER, CARE, "confirm", id=paper, pay=f"{2 * hour} EUR")
+    confirm(story, CITY_OFFICER, "confirm", paper, pay=f"{2 * hour} EUR")
     story.submit(DAAN, CARE, "object", id=paper)
     story.submit("third", CARE, "propose", id=paper, allow=[{"day": day, "minutes": 60}])
-    story.submit("fourth", CARE, "confirm", id=paper, pay=f"{-hour} EUR")
+    confirm(story, "fourth", "confirm", paper, pay=f"{-hour} EUR")
     return paper
 
 

@@ -1,5 +1,6 @@
 """`care import caseload` and `directory store --merge`, for two funders with their own keys."""
 import copy
+import csv
 import datetime
 import hashlib
 import json
@@ -68,6 +69,22 @@ def changed(result):
             for change in result["changes"] for field in change["fields"]}
 
 
+def digest_of_client(path, number):
+    with open(path, encoding="utf-8-sig", newline="") as f:
+        headings, *rows = csv.reader(f, delimiter=";")
+    kept = [headings, *(row for row in rows if row[headings.index("Cliëntnummer")] == number)]
+    text = "".join("\x1f".join(row).rstrip("\x1f") + "\x1e" for row in kept)
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def representative_as_caregiver(north):
+    row = row_with(north.rows, "Nummer vertegenwoordiger", "3010")
+    row = row_with(north.rows, "Cliëntnummer", row["Cliëntnummer"]) | row
+    same = row | {"Zorgverlenernummer": "7777", "Naam zorgverlener": row["Naam vertegenwoordiger"]}
+    check(f"write id:{north.party}.r3010" in north.run(rows=[same], code=2).stderr,
+          "a representative does not become a second party as the caregiver")
+
+
 def first_import(north):
     bench, scheme = north.bench, north.scheme
     size = bench.size()
@@ -75,7 +92,7 @@ def first_import(north):
     check(not os.path.exists(north.people), "a dry run writes no file")
     faulty = [north.rows[0] | {"Betaald tot en met": day(3)}, *north.rows[1:]]
     *_, error, closing = north.run(rows=faulty, code=2).stderr.splitlines()
-    check(error.startswith(f"concordat: error: {north.path}:2:"),
+    check(error.startswith(f"concordat: {north.path}:2:"),
           "a row that the contract would reject is named as an error")
     equal(closing, "concordat: nothing was sent", "the last line says what that means")
     equal(bench.size(), size, "neither has sent anything")
@@ -103,8 +120,9 @@ def first_import(north):
     with open(north.people.replace("-people", "-salts"), encoding="utf-8") as f:
         _, _, salt, digest = next(line for line in f if "z1003-2" in line).strip().split(";")
     seal = north.table(scheme.agreements, "document")[(f"{north.party}.z1003-2", 1)]["seal"]
-    equal(hashlib.sha256(b"concordat/caseload/v1\n" + bytes.fromhex(salt + digest)).hexdigest(),
+    equal(hashlib.sha256(b"concordat/caseload/v2\n" + bytes.fromhex(salt + digest)).hexdigest(),
           seal, "the kept salt opens the seal")
+    equal(digest, digest_of_client(north.path, "1003"), "with no other client's rows")
 
     size = bench.size()
     again = north.load()
@@ -133,7 +151,7 @@ def changes(north):
     check("care recalculate" in north.run(*REASON).stdout, "the recalculation is named")
     equal(north.balance("avail", "b1001"), "9200.00 EUR", "amount and opening are amended")
     equal(north.table(north.scheme.agreements, "correction")[(f"{party}.z1001-1", 1)]["reason"],
-          REASON[1], "a corrected rate has the reason")
+          "", "the row of a corrected rate keeps no text")
     equal(north.agreement("z1002-1")["until"], day(-1), "an agreement is closed")
     equal(north.agreement("z1004-1")["from"], month(-7), "a first day is corrected")
     earlier = north.table(north.scheme.agreements, "earlier")
@@ -145,7 +163,7 @@ def changes(north):
           "a death is noted")
     equal(north.load()["events"], 0, "the changed file is recorded in full")
 
-    stale = north.load("--dry-run", *REASON, rows=old)
+    stale = north.load("--dry-run", *REASON, rows=old, code=1)
     equal({c["id"].split()[0] for c in stale["changes"] if "held_back" in c},
           {f"{party}.{name}" for name in ("b1001", "z1001-1", "z1002-1", "z1003-2", "r3009")},
           "an older file does not undo an amendment, a correction, an end, a raise or a revocation")
@@ -165,10 +183,10 @@ def corrected_raises(north):
     base = row_with(north.rows, "Overeenkomstnummer", "Z1006-1") | {"Uurtarief (€)": "20,00"}
     name = f"{north.party}.z1006-1"
 
-    def load(*raises, options=()):
+    def load(*raises, options=(), code=0):
         rows = [base, *(base | {"Ingangsdatum overeenkomst": day(since), "Uurtarief (€)": rate}
                         for since, rate in raises)]
-        return north.load(*REASON, *options, rows=rows)
+        return north.load(*REASON, *options, rows=rows, code=code)
 
     def recorded():
         rates = {key[1]: row["rate"] for key, row
@@ -182,7 +200,7 @@ def corrected_raises(north):
     equal(recorded(), [(day(-24), "22")], "a raise gets another rate and an earlier day")
     load((-8, "23,00"))
     equal(recorded(), [(day(-8), "23")], "or a later one")
-    stale = load((-24, "22,00"))
+    stale = load((-24, "22,00"), code=1)
     equal(stale["events"], 0, "an older file sends nothing for the agreement")
     equal(changed(stale)[name, "wording from"], (day(-8), None), "and names the recorded wording")
     north.bench.run("submit", north.scheme.agreements, "enter_agreement", "--as", north.party, *(
@@ -190,7 +208,7 @@ def corrected_raises(north):
             id=name, no=2, holder=f"{north.party}.c1006", caregiver="other", kind="formal",
             rate="30 EUR/h", functions='["guidance"]', top_up="false", since=day(-4),
             seal="ab" * 32).items()), profile=north.profile)
-    equal(load((-8, "23,00"), (-2, "24,00"))["events"], 0,
+    equal(load((-8, "23,00"), (-2, "24,00"), code=1)["events"], 0,
           "no row replaces a wording that has its own document")
     load(options=["--overwrite"])
     equal(recorded(), [(day(-4), "20")], "--overwrite gives all days the file's terms")
@@ -392,7 +410,7 @@ def usual_file_after_move(north, other, rows, first):
     for version in rows, without_spending:
         DEMO["write"](path, version)
         done = north.bench.json("care", "import", "caseload", other.care, path, *REASON,
-                                profile=north.profile)
+                                code=(0, 1), profile=north.profile)
         equal(budgets(), before, "the usual file reopens no day, and brings back no budget")
     equal([one for one in done["changes"] if one["what"] == "budget"], [],
           "without its spending, no budget differs")
@@ -406,7 +424,7 @@ def usual_file_after_move(north, other, rows, first):
 
 def new_budgets_after_move(north, other, first):
     """The moved Wlz budget of client 1009 is paid until the day before `first`."""
-    path, old = os.path.join(north.bench.folder, "new.csv"), f"{north.party}.b1009"
+    path = os.path.join(north.bench.folder, "new.csv")
     eve = str(datetime.date.fromisoformat(first) - datetime.timedelta(1))
     moved = row_with(north.rows, "Budgetnummer", "B1009") | {"Al besteed (€)": "",
                                                              "Betaald tot en met": ""}
@@ -415,33 +433,33 @@ def new_budgets_after_move(north, other, first):
     wmo, ended = new | {"Wet": "Wmo"}, moved | {"Einddatum budget": DEMO["last_day"](TODAY, -3)}
 
     def load(*rows, options=("--dry-run",)):
-        """The numbers of new budgets, of those held back, and of warnings about paid days."""
+        """The numbers of new budgets and of those held back, and the exit code."""
         DEMO["write"](path, rows)
         said = north.bench.run("care", "import", "caseload", other.care, path, "--json", *REASON,
-                               *options, profile=north.profile)
+                               *options, code=(0, 1), profile=north.profile)
         done = json.loads(said.stdout)
-        why = f"{old} has paid for days of this one, through {eve}"
+        why = f"has paid for days of this one, through {eve}"
         held = [one for one in done["changes"] if why in one.get("held_back", "")]
-        return done["new"]["budgets"], len(held), said.stderr.count("has paid for days")
+        return done["new"]["budgets"], len(held), said.returncode
 
     def paid(through):
         return {"Al besteed (€)": "0", "Betaald tot en met": through}
 
-    sent, held, warned = (1, 0, 0), (0, 1, 0), (1, 0, 1)
-    equal(load(new), held, "a new budget beside a paid one is held back, with that one and its day")
+    sent, held = (1, 0, 0), (0, 1, 1)
+    equal(load(new), held, "a new budget beside a paid one is held back, with the paid day")
     equal(load(wmo, moved), held, "also under another law")
-    equal(load(new, options=["--dry-run", "--overwrite"]), warned, "--overwrite sends it")
+    equal(load(new, options=["--dry-run", "--overwrite"]), sent, "--overwrite sends it")
     equal(load(new | paid(eve)), sent, "so does its own paid day")
-    equal(load(new | paid(month(-2))), warned, "an earlier one gets a warning")
+    equal(load(new | paid(month(-2))), held, "but no earlier one")
     equal(load(new | {"Ingangsdatum budget": first}), sent, "a budget for later days needs none")
     equal(load(new, ended), sent, "nor one that follows, which the contract bars")
     equal(load(wmo, ended), sent, "or that replaces it under another law")
     equal(load(new, ended, options=["--dry-run", "--only-new"]), held,
           "unless the old budget's end is left out")
-    equal(load(new, wmo | {"Budgetnummer": "B4"}, ended), (1, 1, 0), "only one of two follows")
+    equal(load(new, wmo | {"Budgetnummer": "B4"}, ended), (1, 1, 1), "only one of two follows")
     stranger = {"Cliëntnummer": "8"}
-    equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), (2, 0, 1),
-          "budgets that arrive together go in, with a warning")
+    equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), (1, 1, 1),
+          "budgets that arrive together are compared too")
     equal(load(new, options=()), held, "a real import holds it back too")
     check((f"{north.party}.b3",) not in north.table(other.care, "budget"), "and grants nothing")
 
@@ -502,11 +520,11 @@ def export(north):
 
 
 def mandate_periods(north):
-    def load(*spans):
+    def load(*spans, code=0):
         rows = [{"Cliëntnummer": "1012", "Nummer vertegenwoordiger": "3099", "Relatie": "mentor",
                  "Vertegenwoordiger vanaf": "" if first is None else day(first),
                  "Vertegenwoordiger tot en met": day(last)} for first, last in spans]
-        return north.run(*REASON, rows=rows).stderr
+        return north.run(*REASON, rows=rows, code=code).stderr
 
     def has_periods(spans, text):
         equal(sorted((m["from"], m["until"]) for m in north.mandates(3099)
@@ -514,12 +532,12 @@ def mandate_periods(north):
               [(day(first), day(last)) for first, last in spans], text)
 
     load((-5, 60))
-    check("first day is not changed" in load((10, 60)), "another first day is named")
+    check("first day is not changed" in load((10, 60), code=1), "another first day is named")
     check(f"to {day(60)} stays" in load((100, 200)), "so is a period that the file lacks")
     has_periods([(0, 60), (100, 200)], "a gap stays one")
     load((-5, 80))
     has_periods([(0, 80), (100, 200)], "a row changes only its own period")
-    check("spans two" in load((-5, 150)), "a row that reaches into the other period is skipped")
+    check("spans two" in load((-5, 150), code=1), "a row over two periods is left out")
     has_periods([(0, 80), (100, 200)], "and cuts neither")
     for _ in range(2):
         check("stays" not in load((-5, 80), (81, 99), (100, 220)),
@@ -576,6 +594,7 @@ def main(bench, args):
     scheme = care_scheme.create(bench, funders=("north", "south"))
     north = Funder(bench, scheme, scheme.funders[0], args.clients)
     south = Funder(bench, scheme, scheme.funders[1], 2)
+    representative_as_caregiver(north)
     first_import(north)
     changes(north)
     corrected_raises(north)

@@ -167,11 +167,16 @@ class Desk:
             return [(key[0], row) for key, row in self.table(team, name).items()
                     if self.payer_team(row["budget"]) == team]
 
-        return [*(("confirm", {"id": claim, "pay": row["pay"]}) for claim, row in rows("claim")
+        proposals = self.table(team, "last_proposal")
+
+        def seen(claim: str) -> Row:
+            return {"id": claim, "proposal": proposals[claim, ]["no"]}
+
+        return [*(("confirm", seen(claim) | {"pay": row["pay"]}) for claim, row in rows("claim")
                   if row["status"] == "held" and "pay" in row),
-                *(("confirm_correction", {"id": claim, "no": row["no"], "after": row["after"]})
+                *(("confirm_correction", seen(claim) | {"no": row["no"], "after": row["after"]})
                   for claim, row in rows("draft")),
-                *(("confirm_split", {"id": claim, "amount": row["amount"]})
+                *(("confirm_split", seen(claim) | {"amount": row["amount"]})
                   for claim, row in rows("split"))]
 
     def is_confirmable(self, team: Team, event: str, arguments: Row) -> bool:

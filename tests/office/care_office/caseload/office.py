@@ -200,7 +200,8 @@ class Office:
         [claim] = [one for one in self.claims([claim.client]) if one.id == claim.id]
         self.review(claim, third)
         pay = self.desk.claims(claim.team)[claim.id]["pay"]
-        self.ledger.tell(fourth, CARE, "confirm", id=claim.id, pay=pay)
+        self.ledger.tell(fourth, CARE, "confirm", id=claim.id, pay=pay,
+                         proposal=self.ledger.proposal(fourth, claim.id))
         self.signed[claim.client.caregiver] += max(cents_of(pay), 0)  # less needs a recalculation
         self.counts[f"objections to an entry, {'won' if cents_of(pay) < 0 else 'lost'}"] += 1
         return True

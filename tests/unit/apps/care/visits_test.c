@@ -118,7 +118,7 @@ static void time_trackers_are_read(void **state)
          "7 2027-02-15 20|7 2027-02-16 101|"},
         {"Client;Date;Duur\n7;2027-02-15;0,33\n", "7 2027-02-15 20|", "decimal-hours"},
         {"Client,Billable,Start date,Start time,End date,End time\n"
-         "7,No,2027-05-07,18:00:10,2027-05-08,18:00:00\n",
+         "7,Yes,2027-05-07,18:00:10,2027-05-08,18:00:00\n",
          "7 2027-05-07 1440|"},
         {"Client,Start date,Start time,End date,End time,Duration (h)\n"
          "7,2027-05-07,09:00:00,2027-05-07,10:23:45,01:23:45\n",
@@ -153,6 +153,8 @@ static void harmless_times_and_trackers_prices_are_read(void **state)
          "7 2027-05-07 120|"},
         {"Client;Date;Start;End;Bath\n7;2027-05-07;9:00;11:00;0:30\n", "7 2027-05-07 120|", NULL,
          "break="},
+        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n", "7 2027-05-07 240|",
+         NULL, "break="},
         {"Client,Date,Hours,Billable Rate (EUR),Billable Amount (EUR)\n"
          "7,2027-05-07,4,18.00,72.00\n7,2027-05-08,4,0.00,0.00\n",
          "7 2027-05-07 240 1800|7 2027-05-08 240|"},
@@ -169,12 +171,6 @@ static void harmless_times_and_trackers_prices_are_read(void **state)
 static void assumptions_are_named(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
-        {"Client;Date;Hours;Billable\n7;2027-05-07;2;No\n",
-         "7 2027-05-07 120|", [NOTICE] = "ALL hours"},
-        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n",
-         "7 2027-05-07 240|", [NOTICE] = "less the break"},
-        {"Client;Date;Start;End;Unpaid break;Hours\n7;2027-05-07;9:00;13:00;60;3:30\n",
-         "7 2027-05-07 210|", [NOTICE] = "less the break"},
         {"Client;Date;Hours\n7;26-12-15;2\n", "7 2015-12-26 120|", [NOTICE] = "2015-12-26"},
         {"Client;Start;End\n7;26-12-15 9:00;26-12-15 10:00\n",
          "7 2015-12-26 60|", [NOTICE] = "2015-12-26"},
@@ -197,6 +193,10 @@ static void columns_that_may_change_the_hours_are_errors(void **state)
         {"Client;Date;Uren;Minuten\n7;2027-05-07;2,5;20\n", "neither"},
         {"Client;Date;Uren;Aantal\n7;2027-05-07;2;3\n", "not read"},
         {"Client;Date;Hours;Billable\n7;2027-05-07;2;Yes\n7;2027-05-08;2;No\n", "not read"},
+        {"Client;Date;Hours;Billable\n7;2027-05-07;2;No\n", "no row is marked"},
+        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n", "less the break"},
+        {"Client;Date;Start;End;Unpaid break;Hours\n7;2027-05-07;9:00;13:00;60;3:30\n",
+         "less the break"},
         {"Client;Date;Hours;Status\n7;2027-05-07;2;Cancelled\n", "not read"},
         {"Client;Date;Hours;Status\n7;2027-05-07;2;Not billable\n", "not read"},
         {"Client;Date;Hours;Billable status\n7;2027-05-07;2;Non-billable\n", "not read"},
