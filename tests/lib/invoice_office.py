@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from typing import Any
 
+import unregistered_list
 from gateways import Gateway, Headers
 from seller_community import Seller, generated
 
@@ -35,8 +36,10 @@ class Office(Seller):
         self.issued = self.directory / self.contract / "issued"
         self.messages = ""
 
-    def edit(self, pattern: str = "", replacement: str = "") -> None:
+    def edit(self, pattern: str = "", replacement: str = "", by_hand: bool = False) -> None:
         self.list.write_text(re.sub(pattern, replacement, self.listed), "utf-8")
+        if by_hand:
+            unregistered_list.replace(self.list, self.directory, self.contract, self.manager)
         self.store()
 
     def write(self, month: str, *more: object, code: int = 0) -> Files:

@@ -31,6 +31,7 @@ office_sources += files(
   'list_index.c',
   'list_index_edits.c',
   'list_store.c',
+  'list_store_report.c',
   'list_verify.c',
   'lost_change.c',
   'office_term.c',

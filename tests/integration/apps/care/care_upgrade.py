@@ -99,7 +99,8 @@ def export(story, contract, warning="set-off"):
                           f"--due={story.today() + care.YEAR / 50}",
                           *(["--dry-run"] if contract == CARE else []))
     assert report, said
-    return json.loads(report), [line for line in said.splitlines() if warning in line]
+    return json.loads(report), [line for line in said.splitlines()
+                                if line.startswith("concordat: ") and warning in line]
 
 
 def upgrade(story):

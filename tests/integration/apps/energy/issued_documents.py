@@ -72,7 +72,7 @@ def reprints(c: Office) -> Files:
     sent = c.write(NOVEMBER, *both, "--lang=de")
     c.debits, = c.export("collect")["batches"]
     for change in ("", ""), (ACCOUNT, OTHER_ACCOUNT), (r"\n4;.*", ""), ("Huber 4", "Gruber"):
-        c.edit(*change)
+        c.edit(*change, by_hand=True)
         check(c.write(NOVEMBER, *both) == sent, f"PDF, HTML and XML survive a debit and {change}")
     check("--reissue" in c.messages, "the manager is told that the list differs")
     french = text_of(only_pdf(c.write(NOVEMBER, "--lang=fr", "--csv", c.home / "lines.csv")))

@@ -408,11 +408,13 @@ def failed_debits(city):
     check("TF-9" not in debited(),
           "nor is he debited on top after a rejection for lack of funds on the due date")
 
-    _, replacement = order("11-10")
+    again = debit_day("11-10")  # no export would order it so soon
+    city.story.submit(OFFICE, TAX, "bank_order", batch="AGAIN", way="collect", due=again,
+                      whom=["TF-9"])
     (city.work / "report.xml").write_text(
         play_bank.report_of(batch, "10", f"{batch.day}T09:00:00Z", ["ACSC"]))
     city.run(f"bank import {TAX} report.xml", 1)
-    says(city.run(f"bank export {TAX} --due {replacement.day} --only collect --out failed"),
+    says(city.run(f"bank export {TAX} --due {again} --only collect --out failed"),
          "repeats the withdrawn order", "ask the bank before you upload it")
 
 
