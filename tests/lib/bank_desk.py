@@ -59,9 +59,9 @@ class Desk:
             return
         folder = (directory[1] if directory else
                   os.environ.get("CONCORDAT_DIRECTORY", self.bench.lab.path("directory")))
-        if not unregistered_list.replace(self.people, folder, self.contract, self.owner):
-            self.bench.run("directory", "store", self.contract, self.people, "--owner", self.owner,
-                           *directory)
+        unregistered_list.replace(self.people, folder, self.contract, self.owner)
+        self.bench.run("directory", "store", self.contract, self.people, "--owner", self.owner,
+                       *directory)
         self.stored[directory] = read(self.people)
 
     def run(self, command: str, *arguments: str, **options: Any) -> Any:

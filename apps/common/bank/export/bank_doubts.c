@@ -147,15 +147,15 @@ static struct bank_obstacle unbooked_receipt(struct bank_export *x)
                             name_list_text(&x->unbooked_receipts, a))};
 }
 
-static struct bank_obstacle lowered(struct bank_export *x, const char *claim)
+static struct bank_obstacle lowered(struct bank_export *x, const char *excess)
 {
     return (struct bank_obstacle){
         .cause = CAUSE_LOWERED,
         .why = arena_printf(&x->tables->arena,
-                            "the transfer includes money for claim %s that officers doubt or have "
+                            "the transfer includes %s that officers doubt or have "
                             "found too much; they must correct the claim, if need be again with "
                             "the same days",
-                            claim)};
+                            excess)};
 }
 
 struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct match_order *order,
@@ -164,7 +164,7 @@ struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct ma
     const struct bank_doubts *d = &x->doubts;
     const char *batch = json_get_text_or_null(d->lost[collects], order->who);
     const char *returned = json_get_text_or_null(d->returns, order->holder);
-    const char *claim = json_get_text_or_null(d->lowered, order->who);
+    const char *excess = json_get_text_or_null(d->lowered, order->who);
     if (bank_doubts_restores(x, order->who, collects)) {
         return (struct bank_obstacle){0}; /* the bank has that order already */
     }
@@ -180,7 +180,7 @@ struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct ma
     if (json_object_get(d->set_offs, order->who) != NULL) {
         return unbooked_receipt(x);
     }
-    return claim != NULL ? lowered(x, claim) : (struct bank_obstacle){0};
+    return excess != NULL ? lowered(x, excess) : (struct bank_obstacle){0};
 }
 
 /* ---- the report ---- */

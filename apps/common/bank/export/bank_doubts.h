@@ -13,7 +13,7 @@ struct bank_doubts {
     json_t *lost[2];  /* for transfers and debits, by `who`: her batch that a recovery has lost */
     json_t *returns;  /* by holder: the reference of her return that is not booked */
     json_t *set_offs; /* by `who`: the cents of a set-off that waits for unbooked receipts */
-    json_t *lowered;  /* by caregiver: the claim whose excess her transfer would pay */
+    json_t *lowered;  /* by caregiver: the excess in her transfer, as "AMOUNT for claim ID" */
 };
 
 struct bank_doubts bank_doubts_new(void);

@@ -20,7 +20,7 @@ struct lowered {
     json_t *open;    /* by caregiver: her next payout */
     json_t *payees;  /* by payout that must be checked: its caregiver */
     json_t *credits; /* by caregiver: cents by claim */
-    json_t *found;   /* by caregiver: a claim whose excess she would be paid */
+    json_t *found;   /* by caregiver: the excess that she would be paid, and its claim */
 };
 
 static const char *key_text(struct bank_tables *b, const json_t *key, size_t place)
@@ -197,7 +197,8 @@ static void check_caregiver(struct lowered *l, const char *who)
         const int64_t waiting = json_get_int(credits, id);
         const int64_t excess = json_get_int(l->excess, id);
         if (waiting > 0 && excess > 0) {
-            json_set_text(l->found, who, id);
+            const char *amount = bank_tables_amount(l->tables, waiting < excess ? waiting : excess);
+            json_object_set_new(l->found, who, json_sprintf("%s for claim %s", amount, id));
         }
     }
 }

@@ -238,11 +238,16 @@ def fail_often(story):
 
 def order_lowered_claim(story, claim, line):
     story.submit(PAYER, CARE, "bank_withdraw", batch="M", who=ELS)
-    [said] = export(story, CARE, "found too much")[1]
-    check(f"{ELS} includes 22.50 EUR for claim {claim}" in said,
-          "the export names an overpayment that the contract has not withheld")
+
+    def left_out():
+        return [one["why"] for one in export(story, CARE)[0]["left"]
+                if (one["who"], one["cause"]) == (ELS, "lowered")]
+
+    [why] = left_out()
+    check(f"includes 22.50 EUR for claim {claim}" in why,
+          "the export leaves out an overpayment that the contract has not withheld")
     correct(story, claim, 5, line | {"minutes": 120}, 45, "The transfer has failed")
-    equal(export(story, CARE, "found too much")[1], [], "the same correction withholds it")
+    equal(left_out(), [], "the same correction withholds it")
 
 
 def disown(story, claim, caregiver, day):
@@ -272,10 +277,10 @@ def order_disowned_claims(story, often_failed, once_failed):
     story.submit(PAYER, CARE, "bank_withdraw", batch="N", who=LINDE)
     stopped = disown(story, once_failed, LINDE, 10)
     paper = disown(story, often_failed, ELS, 9)
-    said = export(story, CARE, "found too much")[1]
+    said = [one["why"] for one in export(story, CARE)[0]["left"] if one["cause"] == "lowered"]
     equal([re.search(r"includes (.*) that officers", line)[1] for line in said],
           [f"22.50 EUR for claim {paper}"],
-          "the export names a review's excess too, unless the contract has stopped it")
+          "the export leaves out a review's excess too, unless the contract has stopped it")
     waiting = ("bank", "list-waiting", CARE, "--no-holds")
     equal(json.loads(story.run(*waiting, "--json", party=PAYER))["stopped"],
           [{"claim": stopped, "amount": "48.00 EUR"}], "the payer lists what is stopped")
