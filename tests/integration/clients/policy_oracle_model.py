@@ -318,9 +318,9 @@ def community(w, t, h):
            to(lambda x: t["point"]["used", x.meter].owner),
            to(lambda x: t["point"]["made", x.meter].owner))
     yield "emit reminded reminder_withdrawn", to(lambda x: x.who)
-    yield "table vat_paid, account vat_due", to(h.tax_office)
+    yield "table vat_paid", to(h.tax_office)
     yield f"table {RETENTION}", EVERYBODY
-    yield "table key_part", to(h.grid)
+    yield "table key_part listed_as", to(h.grid)
     yield "table interval_total", to(h.grid)
 
 
