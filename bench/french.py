@@ -159,7 +159,7 @@ def invoice_month(operation: Operation) -> tuple[Figure, Results]:
     measure.level(operation.bench)
     before, began = measure.children_cpu(), time.monotonic()
     bills = operation.run("invoice", "write", CONTRACT, operation.month, "--lang=fr",
-                          "--out=invoices", "--xml=platform", "--strict")
+                          "--out=invoices", "--xml=platform")
     seconds, cpu = time.monotonic() - began, measure.children_cpu() - before
     # Only invoices have an XML file; the other PDF files are the producers' overviews.
     sizes = [Path(operation.home, "invoices", f"{file.stem}.pdf").stat().st_size

@@ -83,7 +83,7 @@ def month(bench: Any, members: int) -> dict[str, Any]:
                                       *(f"--column={name}={name}" for name in COLUMNS)],
         "community close": [CONTRACT, "2026-07"],
         "directory store": [CONTRACT, "members.csv"],
-        "invoice write": [CONTRACT, "2026-07", "--out=bills", "--strict"],
+        "invoice write": [CONTRACT, "2026-07", "--out=bills"],
     }.items()}
     seconds = time.monotonic() - began
     measure.level(bench)

@@ -8,6 +8,7 @@
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/reading_issues.h"
 #include "apps/energy/billing/seller_drafts.h"
+#include "apps/energy/billing/uncertain.h"
 #include "apps/energy/import/community.h"
 #include "apps/energy/import/settle.h"
 #include "apps/formats/text/name_list.h"
@@ -19,10 +20,10 @@
 static const struct option OPTIONS[] = {
     {"member", "PARTY", "bill only this member; default: all", true},
     {"dry-run", NULL, "show the totals without issuing anything", false},
-    {"strict", NULL,
-     "issue nothing and exit with 1 if readings are missing, estimated\n"
-     "or outside a membership, or somebody to be billed was erased",
-     false},
+    {"excuse", "METER",
+     "bill this meter's readings as they are, although some are missing\n"
+     "or estimated; a member's party stands for all her meters",
+     true},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
     UNSIGNED_OPTION("out"),
     SESSION_OPTIONS,
@@ -40,8 +41,10 @@ struct closing {
     json_t *parties[READING_ISSUES]; /* those with each issue */
     json_t *readings;                /* the issues by meter */
     json_t *erased;                  /* parties of the documents who were erased from the list */
-    bool refused;                    /* by --strict */
-    json_t *recovery;                /* NULL unless there was one recently */
+    json_t *left_out;                /* parties whose documents are not issued */
+    size_t withheld_count;           /* those documents */
+    bool was_closed;
+    json_t *recovery; /* NULL unless there was one recently */
 };
 
 static err check(struct closing *c)
@@ -77,54 +80,30 @@ static err check_retained(struct closing *c)
                : e;
 }
 
-/* Notes the parties with an issue, and returns their names for a message, or NULL. */
-static const char *find_parties(struct closing *c, enum reading_issue issue)
+static void note_issues(struct closing *c, const struct seller_member *member)
 {
-    struct seller *s = &c->seller;
-    struct name_list parties = {0};
-    for (size_t i = 0; i < s->member_count; i++) {
-        if (s->members[i]->issues[issue]) {
-            name_list_add(&parties, s->members[i]->party, &s->arena);
-            json_array_append_new(c->parties[issue], json_string(s->members[i]->party));
+    reading_issues_append(member, c->readings);
+    for (size_t issue = 0; issue < READING_ISSUES; issue++) {
+        if (member->issues[issue]) {
+            json_array_append_new(c->parties[issue], json_string(member->party));
         }
     }
-    return parties.count == 0 ? NULL : name_list_text(&parties, &s->arena);
 }
 
-static err report_readings(struct closing *c)
+/* With --member, the meters of the others count too. */
+static err read_readings(struct closing *c)
 {
     struct seller *s = &c->seller;
-    const char *period = seller_period_text(&s->arena, s->period);
+    const struct option_values excuses = given_all(c->law.session->given, "excuse");
     TRY(seller_read_energy(s));
+    TRY(uncertain_find(s, &excuses));
     for (size_t i = 0; i < s->member_count; i++) {
-        reading_issues_append(s->members[i], c->readings);
+        note_issues(c, s->members[i]);
     }
-    if (!c->law.session->given->json) {
-        reading_issues_print(c->readings);
+    for (const struct seller_member *other = s->others; other != NULL; other = other->next_other) {
+        note_issues(c, other);
     }
-    const char *incomplete = find_parties(c, READING_GAPS);
-    const char *estimated = find_parties(c, READING_SUBSTITUTES);
-    const char *outside = find_parties(c, READING_OUTSIDE);
-    if (incomplete != NULL) {
-        report_warning(
-            "%s is incomplete, because readings are missing for %s; after importing them, "
-            "close it again to bill the difference",
-            period, incomplete);
-    }
-    if (incomplete != NULL && s->period.months > 1) {
-        report_note("once %s is closed, its months cannot be billed singly", period);
-    }
-    if (estimated != NULL) {
-        report_warning("%s has estimated or provisional readings for %s; after importing the final "
-                       "ones, close it again to bill the difference",
-                       period, estimated);
-    }
-    if (outside != NULL) {
-        report_warning("%s is billed for readings outside the membership; import the meter files "
-                       "again, then close the period",
-                       outside);
-    }
-    return err_ok();
+    return seller_read_closed(s, &c->was_closed);
 }
 
 /* Unsigned requests cannot settle the days first, because the amounts decide what they contain. */
@@ -188,14 +167,21 @@ static err add_part(struct closing *c, const struct seller_member *member)
     return list_import_add(&c->parts, member->party, seller_month(period, period.months) - 1, args);
 }
 
-/* All sales come first, so that a member's last document knows what she has bought and sold. */
-static err plan_events(struct closing *c)
+static err draft_all(struct seller *s)
 {
-    struct seller *s = &c->seller;
     TRY(seller_read_suppliers(s));
     TRY(seller_try_others(s, s->period));
     for (size_t i = 0; i < s->member_count; i++) {
         TRY(seller_draft(s, s->period, s->members[i]));
+    }
+    return err_ok();
+}
+
+/* All sales come first, so that a member's last document knows what she has bought and sold. */
+static err plan_events(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    for (size_t i = 0; i < s->member_count; i++) {
         TRY(add_sales(c, s->members[i]));
     }
     for (size_t i = 0; i < s->member_count; i++) {
@@ -235,50 +221,127 @@ static void count_unless_rejected(struct closing *c)
     }
 }
 
-/* The value says whether she was erased, which leaves a marked entry. Without an entry, her row was
- * removed or is not stored yet. That does not stop --strict, because a script may close the period
- * first and store the list before it writes the invoices. */
-static void note_if_unlisted(const struct registry_entries *entries, const char *party,
-                             json_t *found)
+/* Drops her drafts, so that no event is sent for her. */
+static void leave_out(struct closing *c, struct seller_member *member, struct name_list *names)
 {
-    if (party != NULL && registry_entries_listed(entries, party) == NULL) {
-        const bool is_erased = registry_entries_find(entries, party) != NULL;
-        json_object_set_new(found, party, json_boolean(is_erased));
+    for (const struct seller_document *d = member->documents; d != NULL; d = d->next) {
+        c->withheld_count++;
+    }
+    member->documents = NULL;
+    member->needs_closing = false;
+    name_list_add(names, member->party, &c->seller.arena);
+    json_array_append_new(c->left_out, json_string(member->party));
+}
+
+static bool has_own_doubt(const struct seller_member *member)
+{
+    for (const struct seller_meter *m = member->meters; m != NULL; m = m->next) {
+        for (size_t issue = 0; issue < READING_ISSUES; issue++) {
+            if (m->issues[issue].count > 0 && !m->excused) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A period that was closed with an excuse needs it again only when its amounts have changed. */
+static void leave_out_uncertain(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    struct name_list names = {0};
+    for (size_t i = 0; i < s->member_count; i++) {
+        struct seller_member *one = s->members[i];
+        const bool has_work = one->documents != NULL || one->needs_closing;
+        if (one->uncertain && (has_work || (!c->was_closed && has_own_doubt(one)))) {
+            leave_out(c, one, &names);
+        }
+    }
+    if (!c->law.session->given->json && (names.count > 0 || s->document_count > 0)) {
+        reading_issues_print(c->readings, names.count > 0 ? report_error : report_note);
+    }
+    if (names.count > 0) {
+        report_error("%s: not billed, because the amounts depend on readings that are missing, "
+                     "estimated or outside a membership; import the right ones, or name a meter "
+                     "that will get none with --excuse",
+                     name_list_text(&names, &s->arena));
     }
 }
 
-/* A number cannot be taken back, and an invoice without a name is not lawful. Only a registered
- * list tells the ledger who was erased. */
-static err report_unlisted(struct closing *c)
+struct unlisted {
+    const struct registry_entries *entries;
+    json_t *is_erased; /* by party */
+};
+
+/* An erasure leaves a marked entry. Without an entry, her row was removed or is not stored yet,
+ * and a script may close the period first and store the list before it writes the invoices. */
+static bool was_erased(struct unlisted *u, const char *party)
 {
-    struct seller *s = &c->seller;
-    struct succession line;
-    struct registration list;
-    struct registry_entries entries = {0};
-    TRY(succession_find(&c->law, s->organiser, &line));
-    TRY(registration_find(&c->law, &line, &list));
-    const err e =
-        list.registered ? registry_entries_read(&c->law, &list, NULL, &entries) : err_ok();
-    json_auto_t *found = json_object();
-    for (size_t i = 0; i < s->member_count && entries.count > 0; i++) {
-        for (const struct seller_document *d = s->members[i]->documents; d != NULL; d = d->next) {
-            note_if_unlisted(&entries, s->members[i]->party, found);
-            note_if_unlisted(&entries, d->producer, found);
-        }
+    if (party == NULL || registry_entries_listed(u->entries, party) != NULL) {
+        return false;
     }
+    const bool is_erased = registry_entries_find(u->entries, party) != NULL;
+    json_object_set_new(u->is_erased, party, json_boolean(is_erased));
+    return is_erased;
+}
+
+static void report_unlisted(struct closing *c, json_t *is_erased)
+{
     struct name_list names = {0};
-    for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
-        name_list_add(&names, json_object_iter_key(at), &s->arena);
-        if (json_is_true(json_object_iter_value(at))) {
-            json_array_append_new(c->erased, json_string(json_object_iter_key(at)));
+    const char *party = NULL;
+    json_t *value = NULL;
+    json_object_foreach(is_erased, party, value)
+    {
+        if (json_is_true(value)) {
+            json_array_append_new(c->erased, json_string(party));
+        } else {
+            name_list_add(&names, party, &c->seller.arena);
         }
     }
     if (names.count > 0) {
-        report_warning(
-            "%s: erased or removed from the list, and an invoice without a name is not valid; "
-            "store the list with that row again, using `concordat directory store --readmit`, "
-            "before you run `concordat invoice write`",
-            name_list_text(&names, &s->arena));
+        report_warning("%s: not in the list, and an invoice without a name is not valid; store the "
+                       "list with that row before you run `concordat invoice write`",
+                       name_list_text(&names, &c->seller.arena));
+    }
+}
+
+static void leave_out_with(struct closing *c, const struct registry_entries *entries)
+{
+    struct seller *s = &c->seller;
+    json_auto_t *is_erased = json_object();
+    struct unlisted unlisted = {entries, is_erased};
+    struct name_list names = {0};
+    for (size_t i = 0; i < s->member_count; i++) {
+        bool lacks_name = false;
+        for (const struct seller_document *d = s->members[i]->documents; d != NULL; d = d->next) {
+            lacks_name |= was_erased(&unlisted, s->members[i]->party);
+            lacks_name |= was_erased(&unlisted, d->producer);
+        }
+        if (lacks_name) {
+            leave_out(c, s->members[i], &names);
+        }
+    }
+    report_unlisted(c, is_erased);
+    if (names.count > 0) {
+        report_error("%s: not billed, because the buyer or a seller was erased, and an invoice "
+                     "without a name is not valid; store the list with that row again, using "
+                     "`concordat directory store --readmit`",
+                     name_list_text(&names, &s->arena));
+    }
+}
+
+/* A number cannot be taken back. Only a registered list tells the ledger who was erased. */
+static err leave_out_erased(struct closing *c)
+{
+    struct succession line;
+    struct registration list;
+    struct registry_entries entries = {0};
+    TRY(succession_find(&c->law, c->seller.organiser, &line));
+    TRY(registration_find(&c->law, &line, &list));
+    const err e =
+        list.registered ? registry_entries_read(&c->law, &list, NULL, &entries) : err_ok();
+    if (entries.count > 0) {
+        leave_out_with(c, &entries);
     }
     registry_entries_done(&entries);
     return session_is_hidden(c->law.session, e) ? err_ok() : e;
@@ -297,26 +360,26 @@ static err close_period(struct closing *c, struct session *session, struct selle
     TRY(check_retained(c));
     TRY(check(c));
     TRY(settle(c));
-    TRY(report_readings(c));
+    TRY(read_readings(c));
     c->recovery =
         recent_recovery_warn(session, "invoice numbers issued since then may be used again; "
                                       "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
-    TRY(plan_events(c));
-    if (c->seller.document_count > 0) {
-        TRY(report_unlisted(c));
+    TRY(draft_all(&c->seller));
+    leave_out_uncertain(c);
+    if (c->seller.document_count > c->withheld_count) {
+        TRY(leave_out_erased(c));
     }
-    c->refused =
-        given_has(g, "strict") && json_array_size(c->readings) + json_array_size(c->erased) > 0;
-    return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);
+    TRY(plan_events(c));
+    return given_has(g, "dry-run") ? err_ok() : list_import_submit(&c->parts);
 }
 
 static void report(struct closing *c, const struct given *g)
 {
     struct arena *a = &c->seller.arena;
     const char *period = seller_period_text(a, c->seller.period);
-    const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
+    const bool dry = given_has(g, "dry-run") || given_has(g, "out");
     count_unless_rejected(c);
     if (!g->json && c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
@@ -324,16 +387,17 @@ static void report(struct closing *c, const struct given *g)
     }
     if (g->json) {
         show_json_line(json_pack(
-            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO* sI sI sO}", "contract", c->law.name,
+            "{ss ss sI sI sI sI sI sb sO sO sO sO sO sO* sI sI sO sI}", "contract", c->law.name,
             "period", period, "parties", (json_int_t)(c->parts.row_count - c->parts.derived),
             "documents", (json_int_t)c->document_count, "invoiced_cents",
             (json_int_t)c->gross[BILL_USED], "credited_cents", (json_int_t)c->gross[BILL_MADE],
-            "rejected", (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused,
+            "rejected", (json_int_t)c->parts.rejected, "dry_run", dry, "left_out", c->left_out,
             "incomplete", c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES],
             "outside", c->parties[READING_OUTSIDE], "readings", c->readings, "recovery",
             c->recovery, "producer_documents", (json_int_t)c->sale_count, "producer_invoiced_cents",
-            (json_int_t)c->sales_gross, "erased", c->erased));
-    } else if (c->seller.document_count == 0 && c->parts.rejected == 0) {
+            (json_int_t)c->sales_gross, "erased", c->erased, "withheld_documents",
+            (json_int_t)c->withheld_count));
+    } else if (c->document_count + c->parts.rejected + json_array_size(c->left_out) == 0) {
         printf("%s: nothing to bill\n", period);
     } else if (c->sale_count > 0) {
         printf("%s: %zu document%s %s: %s EUR invoiced by producers, %s EUR invoiced and %s EUR "
@@ -369,19 +433,16 @@ static int run(const struct given *g)
     }
     c.readings = json_array();
     c.erased = json_array();
+    c.left_out = json_array();
     const err e = close_period(&c, &s, period);
     (void)findings_report(&c.settling); /* a day that is left has failed the command */
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
         report(&c, g);
     }
-    if (!failed(e) && c.refused && json_array_size(c.readings) > 0) {
-        code = complain(EXIT_REFUSED, "the readings are not final: nothing is issued");
-    } else if (!failed(e) && c.refused) {
-        code = complain(EXIT_REFUSED, "names are missing: nothing is issued");
-    }
     json_decref(c.recovery);
     json_decref(c.erased);
+    json_decref(c.left_out);
     json_decref(c.readings);
     for (size_t i = 0; i < READING_ISSUES; i++) {
         json_decref(c.parties[i]);
@@ -403,12 +464,13 @@ const struct command COMMUNITY_CLOSE = {
     "gets one invoice and each producer one credit note, unless the amount is zero.\n"
     "Where the producers sell, a member also gets an invoice from each of them, and\n"
     "pays one amount for all. Days that are not settled yet are settled first.\n"
-    "Documents cannot be deleted: check them first with `invoice write --draft`. Members with\n"
-    "missing or estimated readings, or readings outside their membership, are named\n"
-    "before anything is issued, also with --dry-run.\n\n"
+    "Documents cannot be deleted: check them first with `invoice write --draft`.\n\n"
+    "A member is left out, and the exit code is 1, if her amounts depend on readings\n"
+    "that are missing, estimated or outside a membership, also those of a neighbour.\n"
+    "So is one who was erased from the list, or whose seller was.\n\n"
     "Run it again after an interruption, or after a correction of readings, prices or\n"
     "charges. It issues only what is missing, and notes for the differences.",
     OPTIONS,
     "  concordat community close solar.roq 2026-07 --dry-run\n"
-    "  concordat community close solar.roq 2026-Q3 --strict\n",
+    "  concordat community close solar.roq 2026-Q3 --excuse solar.roq.m7.000001\n",
     run};

@@ -5,6 +5,7 @@
 
 #include "apps/common/directory/folder.h"
 #include "apps/energy/import/community.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "apps/energy/keys/key_text.h"
 #include "apps/energy/prices/price_options.h"
@@ -116,6 +117,7 @@ static err read_meters(struct writing *w, struct session *s)
     }
     meter_numbers_read(path != NULL ? path : w->stored_path, w->law.name, &w->numbers,
                        &w->findings);
+    TRY(meter_aliases_rename(&w->law, NULL, &w->numbers));
     return point_table_read(&w->law, &w->points);
 }
 

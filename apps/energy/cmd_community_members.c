@@ -103,7 +103,8 @@ static bool has_key(const void *object, const char *key)
 }
 
 /* Planning has given the rows the names that their meters have in the ledger. */
-static void use_recorded_names(struct list_import *m, json_t *meters)
+static void use_recorded_names(struct list_import *m, const struct meter_aliases *aliases,
+                               json_t *meters)
 {
     json_auto_t *planned = json_object();
     for (size_t i = 0; i < m->row_count; i++) {
@@ -114,7 +115,7 @@ static void use_recorded_names(struct list_import *m, json_t *meters)
         const struct meter_known meter = {.id = json_get_text_or_null(entry, "meter"),
                                           .point = json_get_text_or_null(entry, "party")};
         const char *name = member_points_recorded_name(&meter, has_key, planned, &m->arena);
-        json_set_text(entry, "party", name);
+        json_set_text(entry, "party", meter_aliases_recorded(aliases, name));
     }
 }
 
@@ -220,7 +221,7 @@ static err settle(struct list_command *c, struct settle_result *ret)
     return err_ok();
 }
 
-static err plan_changes(struct list_import *m, json_t *changes)
+static err plan_changes(struct list_import *m, json_t *names)
 {
     const struct given *g = m->session->given;
     const struct predecessor_request old = {given_value(g, "balances-from"),
@@ -229,9 +230,14 @@ static err plan_changes(struct list_import *m, json_t *changes)
     if (moved != NULL && m->findings.fault_count == 0) {
         TRY(predecessor_read(m, &old, moved));
     }
+    struct meter_aliases aliases;
     const struct member_request request = {given_has(g, "remove-missing"),
-                                           given_all(g, "withdraw-key"), moved};
-    return member_changes_plan(m, &request, changes);
+                                           given_all(g, "withdraw-key"), moved, &aliases};
+    err e = meter_aliases_read(m->law, NULL, &aliases);
+    e = failed(e) ? e : member_changes_plan(m, &request, json_object_get(names, "changes"));
+    use_recorded_names(m, &aliases, json_object_get(names, "meters"));
+    meter_aliases_done(&aliases);
+    return e;
 }
 
 static err import(const struct given *g, struct list_command *c, json_t *names,
@@ -248,8 +254,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
         check_prices(m);
     }
     if (m->by_state) {
-        TRY(plan_changes(m, json_object_get(names, "changes")));
-        use_recorded_names(m, json_object_get(names, "meters"));
+        TRY(plan_changes(m, names));
     }
     if (m->findings.fault_count > 0) {
         return err_ok();

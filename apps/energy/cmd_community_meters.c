@@ -6,6 +6,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/energy/import/community.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "base/map.h"
 #include "cli/common/findings_report.h"
@@ -58,6 +59,7 @@ static err read_meters(struct listing *l, struct session *s)
     /* A people list without meters is no fault: it has no numbers to show. */
     (void)member_points_read(path != NULL ? path : stored, l->law.name, true, &l->numbers,
                              &l->findings);
+    TRY(meter_aliases_rename(&l->law, l->member, &l->numbers));
     const struct table_scan scan = {l->law.programs[0], "holding",  l->member,
                                     ROWS_VISIBLE,       on_holding, l};
     return rows_for_each(s, &scan, false, &rows);
@@ -113,7 +115,7 @@ const struct command COMMUNITY_LIST_METERS = {
     1,
     1,
     "List the meter number behind each meter's name in the ledger\n\n"
-    "The ledger knows a meter only by a pseudonym such as solar.roq.m17.6aa781. Its\n"
+    "The ledger knows a meter only by a pseudonym such as solar.roq.m17.000001. Its\n"
     "number is in the member list. A meter that the list lacks is left out.",
     OPTIONS,
     "  concordat community list-meters solar.roq\n"

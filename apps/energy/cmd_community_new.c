@@ -414,8 +414,8 @@ static void print_next_steps(struct setup *s)
     printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
            template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     printf("  concordat invoice write %s YYYY-MM --draft\n", contract);
-    printf("  concordat community close %s YYYY-MM --strict\n", contract);
-    printf("  concordat invoice write %s YYYY-MM --out bills%s --strict\n", contract,
+    printf("  concordat community close %s YYYY-MM\n", contract);
+    printf("  concordat invoice write %s YYYY-MM --out bills%s\n", contract,
            s->country->language_option);
     printf("  concordat bank export %s --due DATE --only collect --out bank\n", contract);
 }

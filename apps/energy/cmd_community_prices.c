@@ -7,6 +7,7 @@
 #include "apps/energy/billing/seller.h"
 #include "apps/energy/import/community.h"
 #include "apps/energy/import/member_list.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/import/meter_numbers.h"
 #include "apps/energy/import/meter_options.h"
 #include "apps/energy/import/price_report.h"
@@ -254,6 +255,7 @@ static err plan(struct price_import *p, const struct price_options *o)
     read_files(g, &p->files, first, p->changes.today);
     if (given_has(g, "points")) {
         meter_numbers_read(given_value(g, "points"), p->law.name, &p->numbers, &m->findings);
+        TRY(meter_aliases_rename(&p->law, NULL, &p->numbers));
     }
     if (m->findings.fault_count > 0) {
         return err_ok();

@@ -11,6 +11,7 @@
 #include "apps/energy/import/import_settling.h"
 #include "apps/energy/import/mapping_file.h"
 #include "apps/energy/import/member_list.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/import/meter_options.h"
 #include "apps/energy/import/missing.h"
 #include "apps/energy/import/operator_shares.h"
@@ -330,6 +331,9 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     if (!meter_given_members(g, list_import_names_meters(im->law), given)) {
         return err_ok();
     }
+    if (given->points.count > 0) {
+        TRY(meter_aliases_rename(im->law, NULL, &given->points));
+    }
     plan_know(p, &given->points);
     o->usual_zone = p->zone;
     o->slots = plan_slots(p);
@@ -508,5 +512,5 @@ const struct command IMPORT_READINGS = {
     "  concordat community import readings solar.roq november/*.csv --as roq.office \\\n"
     "      --points members.csv\n"
     "  concordat community import readings solar.roq november.csv --as roq.office \\\n"
-    "      --points members.csv --without solar.roq.m1.ab5838\n",
+    "      --points members.csv --without solar.roq.m1.000001\n",
     run};

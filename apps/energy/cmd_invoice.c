@@ -28,10 +28,6 @@ static const struct option OPTIONS[] = {
     {"journal", "FILE", "write a double-entry journal (CSV)", false},
     {"account", "NAME=NUMBER", "number of a journal account, such as sales=4000", true},
     {"draft", NULL, "add the documents that `community close` would issue now", false},
-    {"strict", NULL,
-     "write nothing and exit with 1 unless the bills are final and have\n"
-     "all legally required details",
-     false},
     PRESENTATION_OPTION,
     ISSUING_OPTIONS,
     ISSUING_LOCAL_OPTION,
@@ -65,7 +61,6 @@ struct bill_options cmd_bill_options(const struct given *g)
                                  .issued_since = given_value(g, "issued-since"),
                                  .draft = given_has(g, "draft"),
                                  .reissue = given_has(g, "reissue"),
-                                 .strict = given_has(g, "strict"),
                                  .local = given_has(g, "local"),
                                  .json = g->json};
 }
@@ -110,8 +105,7 @@ static err read_seller(struct billing *b, struct law *law, struct seller *seller
         TRY(seller_check_settled(seller));
     }
     if (failed(seller_check_retained(seller))) {
-        report_warning("%s; only held and unpaid ones remain of this period",
-                       law->session->why.text);
+        report_note("%s; only held and unpaid ones remain of this period", law->session->why.text);
     }
     return read_payments(b, law, seller->period);
 }
@@ -214,15 +208,14 @@ const struct command INVOICE_WRITE = {
     "CONTRACT is an energy community, or any that has the table doc_head. PERIOD is a\n"
     "month (2026-07), a quarter (2026-Q3) or a year. Amounts come from the ledger, names\n"
     "from the stored people list. Without an output option, prints one line (or JSON\n"
-    "object) per member or document. Reports missing details and whether the period is\n"
-    "not yet billed or was corrected since. Exits with 1 if a ledger amount does not\n"
-    "match the quantities behind it.\n\n"
-    "A complete invoice is archived when it is first written. Reprints keep its details,\n"
+    "object) per member or document. A member whose documents lack a legal or bank\n"
+    "detail, do not add up or are not closed yet is left out, and the exit code is 1.\n\n"
+    "An invoice is archived when it is first written. Reprints keep its details,\n"
     "whatever the list says by then; --reissue corrects a wrong address.",
     OPTIONS,
     "  concordat invoice write solar.roq 2026-07\n"
     "  concordat invoice write solar.roq 2026-Q3 --draft --pdf draft.pdf\n"
-    "  concordat invoice write solar.roq 2026-07 --lang fr --out bills --strict\n"
+    "  concordat invoice write solar.roq 2026-07 --lang fr --out bills\n"
     "  concordat invoice write solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
     "  concordat invoice write heat.nord 2026 --presentation heat.ui.json --out invoices\n",
     run_bill};

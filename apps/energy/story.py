@@ -94,8 +94,15 @@ class Community:
     def bill(self, month: date) -> list[Any]:
         """Closes the month, and returns the bills of the members who get an invoice."""
         period = f"{month:%Y-%m}"
-        self.story.run("community", "close", CONTRACT, period, party=MANAGER)
-        output = self.story.run("invoice", "write", CONTRACT, period, "--strict",
+        drafts = self.story.run("invoice", "write", CONTRACT, period, "--draft", "--json",
+                                party=MANAGER)
+        incomplete = sorted({issue["meter"] for line in drafts.splitlines()
+                             for issue in json.loads(line)["readings"]})
+        if incomplete:
+            self.story.detail(f"{period}: {len(incomplete)} meters lack readings, and are excused")
+        self.story.run("community", "close", CONTRACT, period,
+                       *(f"--excuse={meter}" for meter in incomplete), party=MANAGER)
+        output = self.story.run("invoice", "write", CONTRACT, period,
                                 "--out", self.out / period, "--json", party=MANAGER)
         bills = [json.loads(line) for line in output.splitlines()]
         buyers = [bill for bill in bills if bill["bought"]]

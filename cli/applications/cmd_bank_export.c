@@ -3,10 +3,17 @@
 
 #include "apps/common/commands.h"
 #include "apps/energy/billing/stale_periods.h"
+#include "apps/energy/import/predecessor.h"
+
+static err find_outdated(struct law *law, struct bank_outdated *ret)
+{
+    TRY(predecessor_check_not_moved(law, NULL));
+    return stale_periods_find(law, ret);
+}
 
 static int run(const struct given *g)
 {
-    return bank_export_command(g, stale_periods_find);
+    return bank_export_command(g, find_outdated);
 }
 
 const struct command BANK_EXPORT = {

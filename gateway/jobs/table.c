@@ -240,7 +240,6 @@ static const struct job JOBS[] = {
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"lang", JOB_WORD, 0},
         {"as-issued", JOB_FLAG, 0},
-        {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
         {"reissue", JOB_FLAG, 0},
@@ -253,7 +252,6 @@ static const struct job JOBS[] = {
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"lang", JOB_WORD, 0},
         {"as-issued", JOB_FLAG, 0},
-        {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
         {"reissue", JOB_FLAG, 0},
@@ -468,7 +466,7 @@ static const struct job JOBS[] = {
     {"community-close", JOB_MANAGERS, "community close --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
-        {"strict", JOB_FLAG, 0},
+        {"excuse", JOB_WORD, JOB_MANY},
     }},
     {"community-settle", JOB_MANAGERS, "community settle --json --out out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -10,6 +10,7 @@ import contract_versions
 import pain_rules
 import play_bank
 import unregistered_list
+from reading_gaps import excuse_all
 
 SOLAR, OWN, SUPPLIER = "solar.roquefort", "pmo.roquefort", "supplier.surplus"
 Payments = dict[str, play_bank.Payment]  # by IBAN
@@ -145,7 +146,8 @@ def bill(desk: Desk, month: str, made: dict[str, int], used: dict[str, int]) -> 
 
     desk.submit("enedis", ("metering_day", {"day": f"{month}-01", "no": 1, "made": curves(made),
                                             "used": curves(used)}))
-    desk.bench.run("community", "close", desk.contract, month)
+    desk.bench.run("community", "close", desk.contract, month,
+                   *excuse_all(desk.bench.run, desk.contract))
 
 
 def bill_july(desk: Desk) -> None:

@@ -112,8 +112,9 @@ class Seller(Community):
                         *COLUMNS, *more, "--points", self.list, "--as", self.manager, "--unit=Wh",
                         "--json", "--stamped=start", "--plausible", code=code)
 
-    def close(self, period, *more):
-        return self.lines("community", "close", self.contract, period, *more)[0]
+    def close(self, period, *more, code=0):
+        return self.lines("community", "close", self.contract, period, *more, *self.excuses(),
+                          code=code)[0]
 
     def bills(self, period, *more, code=0):
         return {bill["party"]: bill for bill in self.lines(

@@ -8,6 +8,7 @@ import town
 
 import play_bank  # isort: skip (town sets the path)
 import unregistered_list  # isort: skip
+from reading_gaps import excuse_all
 
 check, equal = town.harness.check, town.harness.equal
 ENERGY, MANAGER, GRID = "solar.town", "town.office", "town.grid"
@@ -47,7 +48,8 @@ class Treasurer:
             "day": str(month), "no": 1, "made": [curve("roof", 900)],
             "used": [curve(f"{who}.m", 100) for who in sorted(members)]}))
         self.grid.run("submit", ENERGY, "metering_day", "--args=args.json", "--as", GRID)
-        self.me.run("community", "close", ENERGY, f"{month:%Y-%m}")
+        self.me.run("community", "close", ENERGY, f"{month:%Y-%m}",
+                    *excuse_all(self.me.run, ENERGY))
 
     def store_list(self):
         (self.me.home / "people.csv").write_text(

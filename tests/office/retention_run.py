@@ -306,7 +306,8 @@ def work_in_energy(scene):
                 for n in range(QUARTER_HOURS)]
     for first in range(0, QUARTER_HOURS, 50):
         scene.send("grid", ENERGY, readings[first:first + 50])
-    scene.roles["founder"].run("community", "close", ENERGY, "2027-01")
+    scene.roles["founder"].run("community", "close", ENERGY, "2027-01", "--excuse=roof",
+                               "--excuse=flat")
 
 
 def hand_over_energy(scene):

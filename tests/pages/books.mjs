@@ -7,6 +7,7 @@ import { decide } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { play } from "./stage.mjs";
+import { excuseAll } from "./reading_gaps.mjs";
 
 const [CONTRACT, MANAGER, ANNA] = ["solar.hill", "hill.office", "solar.hill.m1"];
 const [BEN, BATCH] = ["solar.hill.m2", "DD000000-1-ABCDEF"];
@@ -108,13 +109,17 @@ async function close(stage, page) {
   await stage.run("community", "import", "readings", CONTRACT, file, ...where, ...layout, { profile });
   await page.press("community.tab.month");
   await page.locator(".community-gaps > li", { hasText: /Ben Maier.*missing \(days 1–\u206031\)/ }).first().waitFor();
+  await page.sees(/not billed, because the amounts depend on readings/);
+  await expect(page.control("community.period.close")).toHaveCount(0);
   await step(stage, page, "books-closing");
+  await excuseAll(page);
   await page.press("community.period.close");
   await page.sees("community.period.closed");
-  stage.ok("closing names the members with missing readings");
+  stage.ok("closing leaves out the members with missing readings, until their meters are ticked");
 }
 
-// Anna owes 31.20 + 9.60 EUR, and Ben 14.40 EUR. The invoices have 4.00 EUR of VAT.
+// Anna owes 31.20 + 9.60 EUR, and Ben 14.40 EUR. The invoices have 4.00 EUR of VAT,
+// and her opening balance, which is written off first, has none.
 async function writeOff(stage, page) {
   const forecast = (now, after) => page.sees(`Now: owes €${now}. Afterwards: owes €${after}.`);
   await open(page, "Anna Huber");
@@ -145,8 +150,8 @@ async function writeOff(stage, page) {
 
 async function readBooks(stage, page) {
   await page.press("community.tab.books");
-  await shows(page, "community.vat.declare", "€3.00");
-  await row(page, /Sales, 20\s%.*€15\.00.*€3\.00/);
+  await shows(page, "community.vat.declare", "€4.00");
+  await row(page, /Sales, 20\s%.*€20\.00.*€4\.00/);
   await row(page, /Anna Huber.*€34\.80.*€25\.20/);
   await shows(page, "community.books.debts", "€49.20");
   await shows(page, "community.books.credits", "€20.00");
@@ -166,7 +171,7 @@ async function readBooks(stage, page) {
   await step(stage, page, "books");
 
   await page.press("community.vat.record");
-  await expect(page.field("arg.amount")).toHaveValue("3.00");
+  await expect(page.field("arg.amount")).toHaveValue("4.00");
   await page.enter("arg.amount", "-1");
   await page.enter("arg.reason", "Refund");
   await sign(page);

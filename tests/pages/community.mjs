@@ -12,6 +12,7 @@ import { deployCommunity } from "./community_contract.mjs";
 import { expect } from "./expect.mjs";
 import { reword } from "./reword.mjs";
 import { play } from "./stage.mjs";
+import { excuseAll, excusing } from "./reading_gaps.mjs";
 
 const [OWN, GRID] = ["pmo.roquefort", "enedis"];
 const RUN = randomBytes(3).toString("hex"); // a kept lab gets new contracts
@@ -71,11 +72,16 @@ async function prepare(stage) {
   const prices = meters.map((meter) => `${meter};${meter};${meter.startsWith("p") ? "0,10" : ""}`);
   const people = stage.scratch("people.csv");
   const write = "import sys, play_bank as b; print(b.write_people(*sys.argv[1:3], sys.argv[3:])[sys.argv[2]])";
+  const iban = python(stage, write, people, OWN, ...meters);
+  const [heading, ...rows] = read(people).trim().split("\r\n");
+  const details = (row) => `${row.startsWith("c02,") ? ",," : "1 rue Haute,12250,Roquefort"},FR15000000001,000000001,Exempt`;
+  const lines = [`${heading},street,postcode,city,vat,register,note`, ...rows.map((row) => `${row},${details(row)}`)];
+  stage.scratch("people.csv", `${lines.join("\n")}\n`);
   return {
     meters,
     days,
     people,
-    iban: python(stage, write, people, OWN, ...meters),
+    iban,
     members: stage.scratch("members.csv", ["owner;meter;price", ...prices].join("\n")),
   };
 }
@@ -250,10 +256,12 @@ async function importReadings(stage, page, data) {
   stage.ok("without the leader the readings are recorded as by the command, and only once");
 }
 
-async function closeMonth(stage, page, data) {
+async function closeMonth(stage, page, data, notice = "community.period.open") {
+  await excuseAll(page);
+  await page.sees(notice);
   await page.press("community.period.close");
   await page.sees("community.period.closed");
-  await stage.run("community", "close", TWIN, MONTH);
+  await stage.run("community", "close", TWIN, MONTH, ...excusing(data.meters));
   await compare(stage, data, ["document", "line"]);
 }
 
@@ -278,11 +286,10 @@ async function bills(stage, page, data) {
   await closeMonth(stage, page, data);
   await storeList(stage, page, data);
   await page.press("community.bills.make");
-  await page.sees("community.bills.not"); // the list has no addresses
-  await page.press("community.bills.anyway");
+  await page.sees("community.left_out_lines"); // c02 has no address
   await page.sees("community.bills.documents");
   const saved = await page.saved(page.getByRole("row", { name: /\bc01\b/ }).locator(".document > button"));
-  await stage.run("invoice", "write", PAGE, MONTH, "--lang", page.lang, "--out", stage.scratch("bills"), withLists(stage));
+  await stage.run("invoice", "write", PAGE, MONTH, "--member=c01", "--lang", page.lang, "--out", stage.scratch("bills"), withLists(stage));
   const amounts = (path) => pdfText(path).split("\n").filter((line) => /€/.test(line));
   assert.ok(amounts(saved.path).length > 3);
   assert.deepEqual(amounts(saved.path), amounts(stage.scratch(`bills/${saved.name}`)));
@@ -313,9 +320,8 @@ async function correct(stage, page, manager, data) {
   await stage.run(...command(file, TWIN, "--as", GRID));
   await manager.sees("community.key.readings", { party: GRID });
   await manager.press("community.tab.month");
-  await manager.sees("community.period.stale");
   await manager.control("community.step.again").waitFor();
-  await closeMonth(stage, manager, data);
+  await closeMonth(stage, manager, data, "community.period.stale");
   await manager.getByText(manager.t("community.period.stale")).waitFor({ state: "detached" });
   stage.ok("a corrected file shows what differs, is recorded, and the month is closed again");
 }

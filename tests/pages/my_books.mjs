@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { deployCommunity } from "./community_contract.mjs";
+import { excusing } from "./reading_gaps.mjs";
 
 export const [SUN, YEAR, COINS, OFFICE_BOOKS] = ["sun.one", "sun.year", "coins.town", "books.office"];
 export const [OFFICE, GRID] = ["pmo.roquefort", "enedis"];
@@ -68,9 +69,9 @@ async function startCommunity(stage, ledger, name, made, used) {
   ], 20);
 }
 
-async function bill(stage, name, ...months) {
+async function bill(stage, name, members, ...months) {
   await stage.run("community", "settle", name, "--as", OFFICE);
-  for (const month of months) await stage.run("community", "close", name, month);
+  for (const month of months) await stage.run("community", "close", name, month, ...excusing(members));
 }
 
 async function sun(stage, ledger) {
@@ -82,11 +83,11 @@ async function sun(stage, ledger) {
   const withGap = (party, start) => (party === "c01" && GAP.includes(start) ? undefined : wh(party, start));
   const days = Object.entries(DAYS).map(([day, starts]) => curves(day, starts, made, used, withGap));
   await enter(ledger, GRID, SUN, "metering_day", days, 1);
-  await bill(stage, SUN, "2025-03", "2025-10");
+  await bill(stage, SUN, [...made, ...used], "2025-03", "2025-10");
   const spring = DAYS["2025-03-30"];
   const large = (party, start) => wh(party, start) + (party !== "c02" && start === spring[50] ? 3000 : 0);
   await enter(ledger, GRID, SUN, "metering_day", [{ ...curves("2025-03-30", spring, made, used, large), no: 2 }]);
-  await bill(stage, SUN, "2025-03");
+  await bill(stage, SUN, [...made, ...used], "2025-03");
   const payment = (who) => ({ ref: who, who, amount: "0.10 EUR", booked: "2025-11-05" });
   await enter(ledger, OFFICE, SUN, "bank_received", ["c01", "c02"].map(payment), 1);
 }
@@ -130,5 +131,5 @@ export async function fillYear(stage) {
   const groups = [[made, []], ...[0, 30, 60, 90, 120].map((at) => [[], used.slice(at, at + 30)])];
   const crowd = groups.map((group, at) => ({ ...curves(CROWDED, days.get(CROWDED), ...group), no: at + 2 }));
   await enter(ledger, GRID, YEAR, "metering_day", crowd, 1);
-  await bill(stage, YEAR, ...numbered("", 12).map((month) => `2025-${month.slice(1)}`));
+  await bill(stage, YEAR, [...made, ...used], ...numbered("", 12).map((month) => `2025-${month.slice(1)}`));
 }

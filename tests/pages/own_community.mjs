@@ -11,6 +11,7 @@ import { expect } from "./expect.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { lyon } from "./own_community_lyon.mjs";
 import { play } from "./stage.mjs";
+import { excuseAll } from "./reading_gaps.mjs";
 
 const [NAME, ZONE] = ["sonnental", "Europe/Vienna"];
 const [CONTRACT, MANAGER] = [`solar.${NAME}`, `${NAME}.office`];
@@ -231,6 +232,7 @@ async function bill(stage, page, slots) {
   await page.sees("community.drafts.files");
   assert.match(pdfText(await page.saved(documentOf(page, "Huber 2 ("))), /Entwurf/i);
   await german(stage, page, "setup-draft");
+  await excuseAll(page);
   await page.press("community.period.close");
   await isAt(page, "close", "done");
   await isAt(page, "write", "open");

@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
+import { excuseAll } from "./reading_gaps.mjs";
 
 const [CONTRACT, MANAGER] = ["solar.lyon", "lyon.office"];
 const EXEMPT = "TVA non applicable, art. 293 B du CGI";
@@ -165,6 +166,7 @@ async function bill(stage, page) {
   await page.press("community.drafts.make");
   await page.sees("community.drafts.files");
   await row(page, /École.*Grange.*2,30/);
+  await excuseAll(page);
   await page.press("community.period.close");
   await page.sees("community.period.closed");
   await page.press("community.bills.make");
@@ -207,6 +209,7 @@ async function correctKey(stage, page) {
   await page.sees("community.valid.open");
   await page.sees("community.list.updated");
   await page.press(page.getByRole("link", { name: "octobre 2022" }));
+  await excuseAll(page);
   await expect(fact(page, "community.period.invoiced.producers")).toHaveText(/^-1,33/);
   await page.press("community.period.close");
   await page.sees("community.period.closed");

@@ -371,7 +371,7 @@ def bill_a_month(town):
         c community import members solar.roq members.csv
         c community import readings solar.roq readings.csv --points members.csv --as roq.office
         c community close solar.roq {first:%Y-%m}
-        c invoice write solar.roq {first:%Y-%m} --lang en --out bills --strict
+        c invoice write solar.roq {first:%Y-%m} --lang en --out bills
         rm -r /srv/roq; systemctl start concordat-backup""")
 
     def is_mailed():

@@ -2,7 +2,7 @@
 
 bool bill_options_for_sending(const struct bill_options *options)
 {
-    return options->strict || options->mail != NULL || options->xml != NULL;
+    return options->mail != NULL || options->xml != NULL;
 }
 
 bool bill_options_write_documents(const struct bill_options *options)

@@ -14,11 +14,11 @@ struct bill_options {
     const char *html, *xlsx, *csv, *pdf, *journal; /* files */
     const char *issued_since;                      /* a date, not validated */
     struct option_values accounts;                 /* NAME=NUMBER, not validated */
-    bool draft, strict, reissue, json;
+    bool draft, reissue, json;
     bool local; /* a follower may answer */
 };
 
-/* Whether an incomplete or wrong invoice prevents all output. */
+/* Whether e-mails or e-invoices are requested, which no draft may be. */
 bool bill_options_for_sending(const struct bill_options *options);
 
 /* Whether anything is requested that a member may receive. */

@@ -217,8 +217,8 @@ static int show(struct output *o)
         session_note_filtered("the invoices of others are missing; " DOC_READERS_HINT);
     }
     if (options->journal != NULL && o->heads.has_letters) {
-        report_warning("the journal has no letters; if they grant or claim money, "
-                       "its balances differ from `concordat account list`");
+        report_note("the journal has no letters; if they grant or claim money, "
+                    "its balances differ from `concordat account list`");
     }
     if (!options->json) {
         show_plain_output();

@@ -19,6 +19,7 @@ struct parties {
 };
 
 struct checks {
+    invoice_reporter *report;
     struct parties with[PROBLEMS];
     struct parties mixed_notes; /* only a warning, because the note is judged by its words */
     struct parties lost_numbers;
@@ -79,7 +80,7 @@ static void check_invoice(struct checks *c, const struct invoice *in, bool has_p
     check_contacts(c, in);
 }
 
-static void print_missing(enum bill_mention mention, const char *parties)
+static void print_missing(const struct checks *c, enum bill_mention mention, const char *parties)
 {
     static const char *const REMEDIES[BILL_MENTIONS] = {
         [BILL_SELLER_NAME] = "column 'name'",
@@ -90,28 +91,25 @@ static void print_missing(enum bill_mention mention, const char *parties)
         [BILL_BUYER_NAME] = "column 'name'; after an erasure, store the list with --readmit",
         [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
         [BILL_BUYER_VAT] = "column 'vat'"};
-    report_warning("missing for a lawful invoice: %s (%s): %s",
-                   bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention),
-                   REMEDIES[mention], parties);
+    c->report("missing for a lawful invoice: %s (%s): %s",
+              bill_text_mention(&(struct locale){RULES_ENGLISH, NULL}, mention), REMEDIES[mention],
+              parties);
 }
 
-static void report(struct checks *c, uint32_t problem, struct invoice_problems *found)
+static void report_problem(struct checks *c, uint32_t problem)
 {
     const char *names = name_list_text(&c->with[problem].names, &c->names);
-    found->wrong |= problem == WRONG_SUM;
-    found->no_country |= problem == NO_COUNTRY;
-    found->incomplete |= problem != WRONG_SUM && problem != NO_COUNTRY;
     if (problem < BILL_MENTIONS) {
-        print_missing((enum bill_mention)problem, names);
+        print_missing(c, (enum bill_mention)problem, names);
     } else if (problem == WRONG_SUM) {
-        report_warning("%s: %s", names,
-                       locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
+        report_error("%s: %s", names,
+                     locale_word(&(struct locale){RULES_ENGLISH, NULL}, SAY_WRONG));
     } else if (problem == NO_COUNTRY) {
-        report_warning("no e-invoice without a code such as AT in the column 'country': %s", names);
+        c->report("no e-invoice without a code such as AT in the column 'country': %s", names);
     } else if (problem == BAD_IBAN) {
-        report_warning("payment instructions need a valid IBAN in the column 'iban': %s", names);
+        c->report("payment instructions need a valid IBAN in the column 'iban': %s", names);
     } else {
-        report_warning("direct debits need a valid identifier in the column 'creditor': %s", names);
+        c->report("direct debits need a valid identifier in the column 'creditor': %s", names);
     }
 }
 
@@ -207,18 +205,32 @@ static void note_lost_numbers(struct checks *c, const struct invoice *in)
     }
 }
 
-struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
-                                              bool has_people)
+bool invoice_checks_may_send(const struct invoice *in, bool has_people, bool needs_country)
 {
-    struct invoice_problems found = {.draft = false};
+    struct checks c;
+    checks_init(&c);
+    check_invoice(&c, in, true);
+    note_lost_numbers(&c, in);
+    bool passes = (has_people || in->archived) && !in->no_payment && !in->draft &&
+                  c.lost_numbers.names.count == 0;
+    for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
+        const bool is_spared = problem == NO_COUNTRY && !needs_country;
+        passes = passes && (is_spared || c.with[problem].names.count == 0);
+    }
+    checks_done(&c);
+    return passes;
+}
+
+void invoice_checks_report(const struct invoice *all, size_t count, bool has_people,
+                           invoice_reporter *report)
+{
     bool nameless = false;
     struct checks c;
     checks_init(&c);
+    c.report = report;
     for (size_t i = 0; i < count; i++) {
         const bool named = has_people || all[i].archived;
         nameless |= !named;
-        found.draft |= all[i].draft;
-        found.incomplete |= !named || all[i].no_payment;
         check_invoice(&c, &all[i], named);
         note_lost_numbers(&c, &all[i]);
         if (exemption_hides_details(&c.scratch, &all[i])) {
@@ -232,22 +244,19 @@ struct invoice_problems invoice_checks_report(const struct invoice *all, size_t 
             "left out where the exemption does not apply; put a semicolon between them: %s",
             name_list_text(&c.mixed_notes.names, &c.names));
     }
-    found.lost_number = c.lost_numbers.names.count > 0;
-    if (found.lost_number) {
-        report_warning(
-            "a number that a spreadsheet has rounded, such as a SIRET, is left out; format "
-            "its column as text and enter it again: %s",
-            name_list_text(&c.lost_numbers.names, &c.names));
+    if (c.lost_numbers.names.count > 0) {
+        report("a number that a spreadsheet has rounded, such as a SIRET, is left out; format "
+               "its column as text and enter it again: %s",
+               name_list_text(&c.lost_numbers.names, &c.names));
     }
     if (nameless) {
-        report_warning("missing for a lawful invoice: names and addresses: store the people "
-                       "list with `concordat directory store`");
+        report("missing for a lawful invoice: names and addresses: store the people "
+               "list with `concordat directory store`");
     }
     for (uint32_t problem = 0; problem < PROBLEMS; problem++) {
         if (c.with[problem].names.count > 0) {
-            report(&c, problem, &found);
+            report_problem(&c, problem);
         }
     }
     checks_done(&c);
-    return found;
 }

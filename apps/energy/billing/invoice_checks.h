@@ -4,18 +4,16 @@
 
 #include "apps/energy/invoice/invoice.h"
 
-/* Each is true if it applies to any invoice. */
-struct invoice_problems {
-    bool draft;
-    bool wrong;       /* the lines do not add up */
-    bool incomplete;  /* a legal detail is missing, or a bank detail is invalid */
-    bool lost_number; /* an identifier is left out, because a spreadsheet has rounded it */
-    bool no_country;  /* only the e-invoice needs one */
-};
+/* report_error or report_warning. */
+typedef void invoice_reporter(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 
-/* Prints one line per kind of problem on standard error, except for drafts. */
-struct invoice_problems invoice_checks_report(const struct invoice *all, size_t count,
-                                              bool has_people);
+/* Reports one line for each kind of problem. Lines that do not add up are always an error. */
+void invoice_checks_report(const struct invoice *all, size_t count, bool has_people,
+                           invoice_reporter *report);
+
+/* Whether it is numbered, adds up, has all legal and bank details, and says how it is paid. Only an
+ * e-invoice needs the countries. Prints nothing. */
+bool invoice_checks_may_send(const struct invoice *in, bool has_people, bool needs_country);
 
 /* Prints what the platforms of the sellers' countries would reject, and the remedies. */
 void invoice_checks_report_gaps(const struct invoice *all, size_t count);

@@ -4,7 +4,7 @@
 
 #include "apps/common/letters/document_output.h"
 #include "apps/common/letters/letter_queue.h"
-#include "apps/energy/billing/invoice_checks.h"
+#include "apps/energy/billing/left_out.h"
 #include "apps/energy/invoice/letter.h"
 #include "apps/energy/invoice/register.h"
 #include "apps/formats/document/html.h"
@@ -19,6 +19,7 @@ enum { FILE_BYTES_MAX = 1 << 30 };
 struct writing {
     const struct bill_options *options;
     const struct invoice_run *run;
+    const struct left_out *left_out;
     struct locale locale; /* of the tables */
     struct journal journal;
     struct journal_chart chart;
@@ -91,9 +92,10 @@ static err queue_invoice(struct letter_queue *queue, const struct invoice_run *r
 }
 
 /* Her own file has the overview and the copies that were issued since that day. */
-static err queue_sales(struct letter_queue *queue, const struct invoice_run *run,
+static err queue_sales(struct letter_queue *queue, const struct writing *w,
                        const struct sales *sales, int32_t since, struct locale locale)
 {
+    const struct invoice_run *run = w->run;
     struct arena *a = locale.arena;
     struct document *all = arena_new(a, sales->count + 1, sizeof *all);
     size_t count = 1;
@@ -102,7 +104,7 @@ static err queue_sales(struct letter_queue *queue, const struct invoice_run *run
     for (size_t i = 0; i < sales->count; i++) {
         struct invoice copy = sales->copies[i];
         copy.buyer.has_language = false;
-        if (copy.issued >= since) {
+        if (copy.issued >= since && !left_out_has(w->left_out, &copy)) {
             invoice_letter(&copy, &all[0].locale, &all[count++]);
         }
     }
@@ -155,12 +157,12 @@ static err write_documents(struct writing *w, int32_t since)
     err e = err_ok();
     arena_init(&arena, FILE_BYTES_MAX);
     for (size_t i = 0; i < run->count && !failed(e); i++) {
-        if (run->invoices[i].issued >= since) {
+        if (run->invoices[i].issued >= since && !left_out_has(w->left_out, &run->invoices[i])) {
             e = queue_invoice(queue, run, i, locale);
         }
     }
     for (size_t i = 0; i < run->sales_count && !failed(e); i++) {
-        e = queue_sales(queue, run, &run->sales[i], since, locale);
+        e = queue_sales(queue, w, &run->sales[i], since, locale);
     }
     arena_done(&arena);
     return letter_queue_finish(queue, e);
@@ -235,30 +237,16 @@ static err write_all(struct writing *w)
     return write_tables(w);
 }
 
-int invoice_files_write(const struct bill_options *options, const struct invoice_run *run)
+static int write_files(const struct bill_options *options, const struct invoice_run *run,
+                       const struct left_out *left_out)
 {
-    struct invoice_problems found =
-        invoice_checks_report(run->invoices, run->count, options->people != NULL);
-    for (size_t i = 0; i < run->sales_count; i++) {
-        found.draft = found.draft || run->sales[i].has_draft;
-    }
-    const bool to_send = bill_options_for_sending(options);
-    if ((to_send && (found.draft || found.wrong || found.incomplete)) ||
-        (options->strict && found.lost_number) || (options->xml != NULL && found.no_country)) {
-        if (found.draft) {
-            report_warning("drafts cannot be sent: close the period first");
-        }
-        return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
-    }
-    if (options->xml != NULL) {
-        invoice_checks_report_gaps(run->invoices, run->count);
-    }
     struct arena arena;
     struct errtext own_why = {0};
     struct writing w = {.options = options,
                         .why = run->issuing == NULL ? &own_why
                                                     : &run->issuing->request.law->session->why,
                         .run = run,
+                        .left_out = left_out,
                         .locale = {options->language, &arena},
                         .journal = {.invoices = run->invoices,
                                     .invoice_count = run->count,
@@ -270,8 +258,32 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
     output_free(w.output);
     buf_done(&w.content);
     arena_done(&arena);
-    if (failed(e)) {
-        return complain_err(e, w.why);
+    return failed(e) ? complain_err(e, w.why) : EXIT_DONE;
+}
+
+static bool has_draft(const struct invoice_run *run)
+{
+    bool found = false;
+    for (size_t i = 0; i < run->count; i++) {
+        found |= run->invoices[i].draft;
     }
-    return found.wrong ? EXIT_REFUSED : EXIT_DONE;
+    for (size_t i = 0; i < run->sales_count; i++) {
+        found |= run->sales[i].has_draft;
+    }
+    return found;
+}
+
+int invoice_files_write(const struct bill_options *options, const struct invoice_run *run)
+{
+    if (bill_options_for_sending(options) && has_draft(run)) {
+        return complain(EXIT_REFUSED, "drafts cannot be sent: close the period first");
+    }
+    struct left_out left_out;
+    left_out_find(options, run, &left_out);
+    const bool is_all = left_out.numbers.count > 0 && left_out.numbers.count == run->count;
+    const int code =
+        is_all ? complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written")
+               : write_files(options, run, &left_out);
+    left_out_done(&left_out);
+    return code;
 }

@@ -26,8 +26,8 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
 /* The same for a producer's overview. */
 const char *invoice_sales_stem(struct arena *a, const char *period, const struct sales *sales);
 
-/* Reports missing legal details and wrong sums, applies --strict, and writes the files. Returns the
- * exit code. */
+/* Writes the files, without the documents that must not be sent (left_out.h). Returns the exit
+ * code. */
 int invoice_files_write(const struct bill_options *options, const struct invoice_run *run);
 
 #endif

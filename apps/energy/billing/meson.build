@@ -6,6 +6,7 @@ energy_app_sources += files(
   'invoice_archive.c',
   'invoice_checks.c',
   'invoice_files.c',
+  'left_out.c',
   'line_details.c',
   'own_days.c',
   'payments.c',
@@ -16,4 +17,5 @@ energy_app_sources += files(
   'seller_json.c',
   'seller_payment.c',
   'stale_periods.c',
+  'uncertain.c',
 )

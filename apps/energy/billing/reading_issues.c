@@ -33,10 +33,10 @@ void reading_issues_append(const struct seller_member *member, json_t *all)
             const struct seller_days *days = &meter->issues[i];
             if (days->count > 0) {
                 json_array_append_new(
-                    all, json_pack("{ss ss ss si so so so}", "party", member->party, "meter",
+                    all, json_pack("{ss ss ss si so so so sb}", "party", member->party, "meter",
                                    meter->name, "issue", CODES[i], "days", days->count, "first",
                                    day_to_json(days->first), "last", day_to_json(days->last),
-                                   "ranges", ranges_json(days)));
+                                   "ranges", ranges_json(days), "excused", meter->excused));
             }
         }
     }
@@ -60,7 +60,7 @@ static void print_ranges(const json_t *issue, struct buf *out)
     }
 }
 
-void reading_issues_print(const json_t *all)
+void reading_issues_print(const json_t *all, void (*report)(const char *fmt, ...))
 {
     JSON_EACH (one, all) {
         const json_int_t days = json_get_int(one, "days");
@@ -70,8 +70,9 @@ void reading_issues_print(const json_t *all)
         }
         SCOPED(buf) ranges = buf_empty(RANGES_BYTES_MAX);
         print_ranges(one, &ranges);
-        report_warning("%s, meter %s: %s on %lld day%s, %.*s", json_get_text_or_null(one, "party"),
-                       json_get_text_or_null(one, "meter"), TEXTS[issue], (long long)days,
-                       days == 1 ? "" : "s", (int)ranges.size, (const char *)ranges.data);
+        (json_get_bool(one, "excused") ? report_note : report)(
+            "%s, meter %s: %s on %lld day%s, %.*s", json_get_text_or_null(one, "party"),
+            json_get_text_or_null(one, "meter"), TEXTS[issue], (long long)days,
+            days == 1 ? "" : "s", (int)ranges.size, (const char *)ranges.data);
     }
 }

@@ -4,10 +4,10 @@
 
 #include "apps/energy/billing/seller.h"
 
-/* Appends an object {party, meter, issue, days, first, last} for each meter and issue. */
+/* Appends an object {party, meter, issue, days, first, last, ranges, excused} for each meter and issue. */
 void reading_issues_append(const struct seller_member *member, json_t *all);
 
-/* Writes a line for each of those objects to standard error. */
-void reading_issues_print(const json_t *all);
+/* Reports a line for each of those objects; for an excused meter, as a note. */
+void reading_issues_print(const json_t *all, void (*report)(const char *fmt, ...));
 
 #endif

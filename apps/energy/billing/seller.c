@@ -305,6 +305,13 @@ static void add_day(struct seller_days *days, int32_t day)
     days->last = day;
 }
 
+static void add_issue(const struct seller *s, struct seller_meter *meter, enum reading_issue issue,
+                      int32_t day)
+{
+    add_day(&meter->issues[issue], day);
+    meter->doubted[day - s->period.first] = true;
+}
+
 static void on_daily(void *ctx, struct table_row *row)
 {
     const struct seller *s = ctx;
@@ -322,9 +329,9 @@ static void on_daily(void *ctx, struct table_row *row)
     meter->whole[offset] = field_int(row, "slots") >= source_day_slots(&s->source, day);
     const bool takes_part = seller_meter_takes_part(meter, day);
     if (!takes_part && field_quantity(row, "energy") > 0) {
-        add_day(&meter->issues[READING_OUTSIDE], day);
+        add_issue(s, meter, READING_OUTSIDE, day);
     } else if (takes_part && field_count(row, "substitutes") > 0) {
-        add_day(&meter->issues[READING_SUBSTITUTES], day);
+        add_issue(s, meter, READING_SUBSTITUTES, day);
     }
 }
 
@@ -411,6 +418,20 @@ err seller_read_suppliers(struct seller *s)
     return err_ok();
 }
 
+static void on_closed_month(void *ret, struct table_row *row)
+{
+    *(bool *)ret = true;
+}
+
+err seller_read_closed(struct seller *s, bool *ret)
+{
+    char first[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(s->period.first, first);
+    *ret = false;
+    return source_read(&s->source, &(struct table_scan){s->source.newest, "closed", first,
+                                                        ROWS_OPTIONAL, on_closed_month, ret});
+}
+
 static void on_unsettled(void *ctx, struct table_row *row)
 {
     struct seller *s = ctx;
@@ -470,7 +491,17 @@ static void find_gaps(const struct seller *s, struct seller_meter *meter)
     for (int32_t day = s->period.first; day < end && day < s->today; day++) {
         if (day >= effective && day >= s->floors.latest && seller_meter_takes_part(meter, day) &&
             !meter->whole[day - s->period.first]) {
-            add_day(&meter->issues[READING_GAPS], day);
+            add_issue(s, meter, READING_GAPS, day);
+        }
+    }
+}
+
+static void find_issues(const struct seller *s, struct seller_member *member)
+{
+    for (struct seller_meter *meter = member->meters; meter != NULL; meter = meter->next) {
+        find_gaps(s, meter);
+        for (size_t issue = 0; issue < READING_ISSUES; issue++) {
+            member->issues[issue] |= meter->issues[issue].count > 0;
         }
     }
 }
@@ -482,13 +513,10 @@ err seller_read_energy(struct seller *s)
         TRY(seller_read_rows(s, "daily", seller_month(s->period, n), on_daily));
     }
     for (size_t i = 0; i < s->member_count; i++) {
-        struct seller_member *member = s->members[i];
-        for (struct seller_meter *meter = member->meters; meter != NULL; meter = meter->next) {
-            find_gaps(s, meter);
-            for (size_t issue = 0; issue < READING_ISSUES; issue++) {
-                member->issues[issue] |= meter->issues[issue].count > 0;
-            }
-        }
+        find_issues(s, s->members[i]);
+    }
+    for (struct seller_member *other = s->others; other != NULL; other = other->next_other) {
+        find_issues(s, other);
     }
     return err_ok();
 }

@@ -62,7 +62,9 @@ struct seller_meter {
     int32_t since, until;
     const struct seller_stay *stays;
     struct seller_days issues[READING_ISSUES];
-    bool whole[SELLER_DAYS_MAX]; /* by day of the period: it has all its readings */
+    bool whole[SELLER_DAYS_MAX];   /* by day of the period: it has all its readings */
+    bool doubted[SELLER_DAYS_MAX]; /* it has one of the issues */
+    bool excused;                  /* its readings are billed as they are; see uncertain.h */
     struct bill_day months[SELLER_MONTHS_MAX];
     struct seller_meter *next;
 };
@@ -85,6 +87,7 @@ struct seller_member {
     bool uncompared;             /* the reader may not see all that a draft needs */
     bool selected;               /* by the filter; the others have only meters and suppliers */
     bool needs_closing;          /* SELLER_EVENT would change something for her */
+    bool uncertain;              /* see uncertain.h */
     struct seller_supplier *suppliers; /* in order of party */
     bool has_hidden_supplier;          /* the reader does not see whose meter supplied her */
     bool sells;                        /* she is somebody's supplier */
@@ -140,6 +143,9 @@ err seller_check_retained(const struct seller *s) ERR_MUST_USE;
 
 /* Reads who has supplied whom. seller_read includes it. */
 err seller_read_suppliers(struct seller *s) ERR_MUST_USE;
+
+/* Whether any member is billed for the period. */
+err seller_read_closed(struct seller *s, bool *ret) ERR_MUST_USE;
 
 /* Sets `unsettled_days`. seller_read includes it. */
 err seller_read_unsettled(struct seller *s) ERR_MUST_USE;

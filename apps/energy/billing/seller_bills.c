@@ -42,18 +42,22 @@ static char *printed_number(const struct output *o, const char *id)
 }
 
 /* `community import members` has reported any errors in the list. */
-static void read_numbers(struct output *o)
+static err read_numbers(struct output *o)
 {
     const char *path = o->options->people;
     struct findings unused = {0};
-    if (path != NULL) {
-        (void)member_points_read(path, o->seller->law->name, true, &o->points, &unused);
+    if (path == NULL) {
+        return err_ok();
     }
+    TRY(meter_aliases_read(o->seller->law, NULL, &o->aliases));
+    (void)member_points_read(path, o->seller->law->name, true, &o->points, &unused);
+    meter_aliases_apply(&o->aliases, &o->points);
     for (size_t i = 0; i < o->points.count; i++) {
         (void)map_put(&o->numbers, bytes_text(o->points.known[i].point),
                       printed_number(o, o->points.known[i].id));
     }
     findings_done(&unused);
+    return err_ok();
 }
 
 /* The list may by now have the meter only in the row of its next holder. */
@@ -63,7 +67,8 @@ static const char *meter_number(const struct output *o, const struct seller_memb
     const char *number = name == NULL ? NULL : map_get(&o->numbers, bytes_text(name));
     for (size_t i = 0; name != NULL && number == NULL && i < o->points.count; i++) {
         const struct meter_known *k = &o->points.known[i];
-        if (meter_names_match(name, owner->party, k->side == METER_PRODUCES, k->id)) {
+        if (meter_names_match(meter_aliases_listed(&o->aliases, name), owner->party,
+                              k->side == METER_PRODUCES, k->id)) {
             number = printed_number(o, k->id);
         }
     }
@@ -311,19 +316,46 @@ static void print_table(const struct output *o)
     }
 }
 
-/* Returns whether it concerns anybody. */
-static bool report_notice(const struct output *o, enum notice notice)
+/* Whether she lacks documents that the office means to send. */
+static bool is_left_out(const struct output *o, const struct statement *st, enum notice notice)
 {
-    struct name_list parties = {0};
+    if (!o->issues_documents || o->options->draft) {
+        return false;
+    }
+    bool is_due = notice == NOTICE_UNFINISHED;
+    for (const struct seller_document *d = st->member->documents; d != NULL; d = d->next) {
+        is_due |= notice == NOTICE_OPEN && d->invoice.draft && d->previous == NULL &&
+                  d->invoice.last < o->seller->today;
+    }
+    return is_due;
+}
+
+/* A period that is closed despite its readings has been excused. */
+static bool needs_action(const struct output *o, enum notice notice)
+{
+    return notice == NOTICE_UNFINISHED || notice == NOTICE_UNSETTLED ||
+           (notice == NOTICE_CORRECTED && !o->options->draft);
+}
+
+static void report_notice(const struct output *o, enum notice notice)
+{
+    struct name_list left_out = {0};
+    struct name_list others = {0};
+    const char *text = NOTICE_TEXTS[notice].text;
     for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
         if (st->notices[notice]) {
-            name_list_add(&parties, st->member->party, o->arena);
+            name_list_add(is_left_out(o, st, notice) ? &left_out : &others, st->member->party,
+                          o->arena);
         }
     }
-    if (parties.count > 0) {
-        report_warning("%s: %s", name_list_text(&parties, o->arena), NOTICE_TEXTS[notice].text);
+    if (left_out.count > 0) {
+        report_error("%s: %s", name_list_text(&left_out, o->arena), text);
     }
-    return parties.count > 0;
+    if (others.count > 0 && needs_action(o, notice)) {
+        report_warning("%s: %s", name_list_text(&others, o->arena), text);
+    } else if (others.count > 0) {
+        report_note("%s: %s", name_list_text(&others, o->arena), text);
+    }
 }
 
 static void report_readings(const struct output *o)
@@ -334,13 +366,12 @@ static void report_readings(const struct output *o)
             reading_issues_append(st->member, all);
         }
     }
-    reading_issues_print(all);
+    reading_issues_print(all, report_warning);
 }
 
 static int check(const struct output *o)
 {
     const char *contract = o->seller->law->name;
-    bool pending = false;
     for (size_t i = 0; i < o->options->members.count; i++) {
         const char *party = o->options->members.items[i];
         if (map_get(&o->seller->parties, bytes_text(party)) == NULL) {
@@ -361,10 +392,7 @@ static int check(const struct output *o)
         report_readings(o);
     }
     for (enum notice n = 0; n < NOTICES; n++) {
-        pending = (report_notice(o, n) && n <= NOTICE_UNSETTLED) || pending;
-    }
-    if (pending && o->options->strict) {
-        return complain(EXIT_REFUSED, "these bills are not ready to be sent: nothing is written");
+        report_notice(o, n);
     }
     return EXIT_DONE;
 }
@@ -402,6 +430,7 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
     }
     struct output o = {.options = options,
                        .people = people,
+                       .issues_documents = issuing->archive.as_issuer && issuing->request.writes,
                        .sales = arena_new(a, s->member_count + 1, sizeof(struct sales)),
                        .copies = arena_new(a, copies, sizeof(struct invoice)),
                        .copy_plans = arena_new(a, copies, sizeof(struct issuing_plan)),
@@ -411,16 +440,17 @@ int seller_bills_show(const struct bill_options *options, struct seller *s, stru
                        .community = contacts_find(people, s->organiser, a),
                        .invoices = arena_new(a, s->document_count + 1, sizeof(struct invoice)),
                        .statements = arena_new(a, s->member_count + 1, sizeof(struct statement))};
-    read_numbers(&o);
-    for (size_t i = 0; i < s->member_count; i++) {
+    const err e = read_numbers(&o);
+    for (size_t i = 0; i < s->member_count && !failed(e); i++) {
         add_statement(&o, s->members[i], contacts_find(people, s->members[i]->party, a));
     }
     map_done(&o.numbers);
     points_done(&o.points);
+    meter_aliases_done(&o.aliases);
     if (!options->json) {
         show_plain_output();
     }
-    int code = check(&o);
+    int code = failed(e) ? complain_err(e, &s->law->session->why) : check(&o);
     if (code == EXIT_DONE) {
         code = write_invoices(&o, issuing, payments);
     }

@@ -5,6 +5,7 @@
 #include "apps/common/letters/issuing.h"
 #include "apps/energy/billing/seller.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/invoice/sales.h"
 
 enum notice {
@@ -43,9 +44,11 @@ struct output {
     struct arena *arena;
     const char *period;
     const struct people *people;
+    bool issues_documents; /* neither a preview nor a member's copy */
     struct contact community;
     struct points_list points; /* the meters of the member list */
-    struct map numbers;        /* their numbers by pseudonym */
+    struct meter_aliases aliases;
+    struct map numbers; /* their numbers by pseudonym */
     struct invoice *invoices;
     struct issuing_plan *plans; /* one for each invoice */
     struct statement *statements;

@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
 
@@ -160,6 +161,24 @@ static void add_adjustment(struct fetch *f, const struct books_party *p,
     f->adjustments[at] = x;
 }
 
+/* A write-off with several VAT rates has an entry for each. */
+static void add_parts(struct fetch *f, const struct books_party *p, struct table_row *row,
+                      struct journal_adjustment whole)
+{
+    JSON_EACH (fields, json_object_get(row->fields, "parts")) {
+        struct table_row part = {.json = row->json, .fields = fields};
+        struct journal_adjustment x = whole;
+        x.owed = -field_money(&part, "amount");
+        x.tax = -field_money(&part, "vat");
+        x.rate = field_rate(&part, "rate");
+        x.reverse = whole.reverse && x.rate == 0;
+        if (part.fault != NULL) {
+            field_reject(row, "parts");
+        }
+        add_adjustment(f, p, x);
+    }
+}
+
 static void on_adjustment(void *ctx, struct table_row *row)
 {
     struct fetch *f = ctx;
@@ -170,21 +189,25 @@ static void on_adjustment(void *ctx, struct table_row *row)
     }
     if (kind == ENTRY_KINDS) {
         field_reject(row, "kind");
-    } else if (p != NULL) {
-        const int32_t day = field_day(row, "day");
-        const int32_t due =
-            field_has(row, "due") ? field_day(row, "due") : adjustment_due(f, kind, day);
-        add_adjustment(f, p,
-                       (struct journal_adjustment){.reason = copy_field(f, row, "reason"),
-                                                   .kind = kind,
-                                                   .day = day,
-                                                   .due = due,
-                                                   .owed = field_money(row, "owed"),
-                                                   .tax = field_money(row, "tax"),
-                                                   .rate = field_rate(row, "rate"),
-                                                   .reverse = field_has(row, "reverse") &&
-                                                              field_true(row, "reverse"),
-                                                   .reverse_recorded = field_has(row, "reverse")});
+    }
+    if (kind == ENTRY_KINDS || p == NULL) {
+        return;
+    }
+    const int32_t day = field_day(row, "day");
+    const struct journal_adjustment whole = {
+        .reason = copy_field(f, row, "reason"),
+        .kind = kind,
+        .day = day,
+        .due = field_has(row, "due") ? field_day(row, "due") : adjustment_due(f, kind, day),
+        .owed = field_money(row, "owed"),
+        .tax = field_money(row, "tax"),
+        .rate = field_rate(row, "rate"),
+        .reverse = field_true(row, "reverse"),
+        .reverse_recorded = field_has(row, "reverse")};
+    if (field_has(row, "parts")) {
+        add_parts(f, p, row, whole);
+    } else {
+        add_adjustment(f, p, whole);
     }
 }
 

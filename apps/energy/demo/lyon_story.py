@@ -81,8 +81,8 @@ class Operation:
     def issue(self) -> list[Any]:
         """Closes the month, writes and checks its documents, and returns the new ones."""
         known = {one["number"] for bill in self.bills.values() for one in bill["bought"]}
-        self.run("community", "close", CONTRACT, self.period, "--strict")
-        output = self.run("invoice", "write", CONTRACT, self.period, "--lang=fr", "--strict",
+        self.run("community", "close", CONTRACT, self.period)
+        output = self.run("invoice", "write", CONTRACT, self.period, "--lang=fr",
                           "--out", self.out / self.period, "--xml", self.out / "xml", "--json")
         self.bills = {bill["party"]: bill for bill in map(json.loads, output.splitlines())}
         self.check_amounts()

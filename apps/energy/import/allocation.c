@@ -115,29 +115,29 @@ void allocation_finish(struct allocation *a, struct plan *p)
     for (size_t i = 0; i < a->member_count; i++) {
         const struct allocation_member *m = &a->members[i];
         if (m->day_count > 0) {
-            plan_notice(p,
-                        "%s (%s): the grid operator allocated %.3f kWh, the contract %.3f kWh; "
-                        "they differ on %s",
-                        p->points[i].party, p->points[i].inlet->made ? "producer" : "consumer",
-                        m->by_operator / 1e6, m->by_contract / 1e6, days_text(m, &p->arena));
+            plan_warning(p,
+                         "%s (%s): the grid operator allocated %.3f kWh, the contract %.3f kWh; "
+                         "they differ on %s",
+                         p->points[i].party, p->points[i].inlet->made ? "producer" : "consumer",
+                         m->by_operator / 1e6, m->by_contract / 1e6, days_text(m, &p->arena));
         }
     }
     if (a->hidden_days > 0) {
-        plan_notice(p,
-                    "the grid operator's allocation is not compared on %zu days: this profile may "
-                    "not read their key in %s/key_part",
-                    a->hidden_days, p->law->name);
+        plan_note(p,
+                  "the grid operator's allocation is not compared on %zu days: this profile may "
+                  "not read their key in %s/key_part",
+                  a->hidden_days, p->law->name);
     }
     if (a->differing > 0) {
-        plan_notice(p, "the grid operator's allocation differs from the contract's; check the "
-                       "members and their first days, or bill its figures with --shares operator");
+        plan_warning(p, "the grid operator's allocation differs from the contract's; check the "
+                        "members and their first days, or bill its figures with --shares operator");
     } else if (a->members != NULL) {
-        plan_notice(p, "the grid operator's allocation agrees with the contract's");
+        plan_note(p, "the grid operator's allocation agrees with the contract's");
     } else if (a->skipped) {
-        plan_notice(p,
-                    "the grid operator's allocation is not compared: %s is not made from the "
-                    "community template",
-                    p->law->name);
+        plan_note(p,
+                  "the grid operator's allocation is not compared: %s is not made from the "
+                  "community template",
+                  p->law->name);
     }
 }
 

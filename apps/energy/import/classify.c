@@ -556,10 +556,10 @@ static void tell_faults(struct judging *j)
 void import_note_outside(struct import *im)
 {
     if (im->slots.outside > 0) {
-        plan_notice(im->plan,
-                    "%llu readings are from before or after their member's time in %s and are left "
-                    "out",
-                    (unsigned long long)im->slots.outside, im->law->name);
+        plan_note(im->plan,
+                  "%llu readings are from before or after their member's time in %s and are left "
+                  "out",
+                  (unsigned long long)im->slots.outside, im->law->name);
     }
 }
 
@@ -576,9 +576,9 @@ err import_judge(struct import *im)
     const err r = judge_all(j);
     import_note_outside(im);
     if (j->cancelled > 0) {
-        plan_notice(im->plan,
-                    "%zu recorded readings are outside a membership and are corrected to zero",
-                    j->cancelled);
+        plan_note(im->plan,
+                  "%zu recorded readings are outside a membership and are corrected to zero",
+                  j->cancelled);
     }
     allocation_finish(&im->allocation, im->plan);
     tell_faults(j);

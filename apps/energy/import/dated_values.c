@@ -289,9 +289,9 @@ static err plan_meter(struct comparison *c, struct dated_meter *meter)
         TRY(find_next_day(c, meter, &course, &day));
     }
     if (course.skipped && !course.stopped) {
-        find_warning(&c->import->findings, &meter->at, session_text(meter->number),
-                     "this row's price or taxes do not apply to the earliest months, which can no "
-                     "longer be changed; those are billed as recorded");
+        find_note(&c->import->findings, &meter->at, session_text(meter->number),
+                  "this row's price or taxes do not apply to the earliest months, which can no "
+                  "longer be changed; those are billed as recorded");
     }
     return err_ok();
 }

@@ -204,6 +204,42 @@ static bool is_recorded(const void *ctx, const char *name)
     return meter != NULL && meter->recorded;
 }
 
+static const char *listed_name(const struct comparison *c, const char *name)
+{
+    return meter_aliases_listed(c->request->aliases, name);
+}
+
+/* The owner's first serial name that is free. */
+static const char *new_name(struct comparison *c, const char *owner)
+{
+    for (unsigned serial = 1;; serial++) {
+        const char *name = arena_printf(c->arena, "%s.%06u", owner, serial);
+        if (map_get(&c->meters, bytes_text(name)) == NULL) {
+            return name;
+        }
+    }
+}
+
+/* A meter that the ledger does not have under the list's name gets a serial one. */
+static err use_alias(struct comparison *c, struct import_row *row, const char *number)
+{
+    struct list_import *m = c->import;
+    const char *listed = member_list_party(m, row, "meter");
+    const char *owner = member_list_party(m, row, "owner");
+    const bool produces = json_get_text_or_null(row->args, "price") != NULL;
+    if (is_recorded(c, listed) || !program_has_field(law_today(m->law), "listed_as", "name") ||
+        !meter_names_match(listed, owner, produces, number)) {
+        return err_ok();
+    }
+    const char *name = meter_aliases_recorded(c->request->aliases, listed);
+    if (name == listed) {
+        name = new_name(c, owner);
+        meter_aliases_add(c->request->aliases, listed, name);
+    }
+    TRY(list_import_replace(m, row, "meter", name));
+    return is_recorded(c, name) ? err_ok() : list_import_put(m, row, "listed_name", listed);
+}
+
 /* "...001.0" and "...001" are one meter, under whichever name it was admitted. */
 static err use_recorded_name(struct comparison *c, struct import_row *row)
 {
@@ -214,9 +250,10 @@ static err use_recorded_name(struct comparison *c, struct import_row *row)
     struct meter_known listed = member_points_number(bytes_text(number), c->arena);
     listed.point = json_get_text_or_null(row->args, "meter");
     const char *name = member_points_recorded_name(&listed, is_recorded, c, c->arena);
-    return name == listed.point || strcmp(name, listed.point) == 0
-               ? err_ok()
-               : list_import_replace(c->import, row, "meter", name);
+    if (name != listed.point && strcmp(name, listed.point) != 0) {
+        TRY(list_import_replace(c->import, row, "meter", name));
+    }
+    return use_alias(c, row, number);
 }
 
 /* The row's admission would bring forward a price that is recorded for its later day. */
@@ -357,7 +394,7 @@ static void plan_holders(struct comparison *c)
     }
 }
 
-/* The ledger has no meter numbers, but a meter's name shows whether it was made from one. */
+/* The ledger has no meter numbers, but a meter's listed name shows whether it was made from one. */
 static const struct held_meter *find_rival(const struct comparison *c,
                                            const struct held_meter *meter)
 {
@@ -365,7 +402,8 @@ static const struct held_meter *find_rival(const struct comparison *c,
         if (other->row_count == 0 || other->number == NULL || !share_a_day(meter, other)) {
             continue;
         }
-        if (meter_names_match(meter->name, meter->owner, other->price != NULL, other->number)) {
+        if (meter_names_match(listed_name(c, meter->name), meter->owner, other->price != NULL,
+                              other->number)) {
             return other;
         }
     }
@@ -378,7 +416,7 @@ static void check_direction(struct comparison *c, const struct held_meter *unlis
     for (const struct held_meter *other = c->first; other != NULL; other = other->next) {
         if (other->price != NULL && other->number != NULL && other->row_count > 0 &&
             !other->recorded &&
-            meter_names_match(unlisted->name, other->owner, false, other->number)) {
+            meter_names_match(listed_name(c, unlisted->name), other->owner, false, other->number)) {
             report_consumer_with_price(c, &other->at, other->number);
         }
     }

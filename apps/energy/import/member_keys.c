@@ -166,9 +166,9 @@ static void read_rows(struct keying *k)
                    "this share or rank has no day, unlike others; fill in 'Key since' in every row "
                    "that has one, or give --arg key_since=YYYY-MM-DD");
     } else if (undated != NULL) {
-        find_warning(&m->findings, &undated->at, bytes_of(NULL, 0),
-                     "a key is NOT applied without its first day; fill in 'Key "
-                     "since', or give --arg key_since=YYYY-MM-DD");
+        find_fault(&m->findings, &undated->at, bytes_of(NULL, 0),
+                   "a key needs its first day; fill in 'Key "
+                   "since', or give --arg key_since=YYYY-MM-DD");
     }
 }
 
@@ -445,8 +445,8 @@ static err withdraw(struct keying *k, const char *text)
     TRY(read_key(k, day, &key, &next));
     json_decref(key.parts);
     if (key.since != day) {
-        find_warning(&m->findings, NULL, bytes_text(text),
-                     "--withdraw-key: no key begins on these days");
+        find_note(&m->findings, NULL, bytes_text(text),
+                  "--withdraw-key: no key begins on these days");
         return err_ok();
     }
     describe_field(k, m->law->name, "key", day, (json_t *[]){day_to_json(day), NULL});
@@ -474,11 +474,11 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
         }
     }
     if (!has_ranks && total_of(key) < WHOLE_MILLIONTHS) {
-        find_warning(&m->findings, NULL, bytes_of(NULL, 0),
-                     "the shares of the key of %s add up to only %s; what its rounds leave is "
-                     "surplus, unless meters have a rank",
-                     day_to_text(&k->import->arena, key->since),
-                     member_list_percentage_text(m, total_of(key)));
+        find_note(&m->findings, NULL, bytes_of(NULL, 0),
+                  "the shares of the key of %s add up to only %s; what its rounds leave is "
+                  "surplus, unless meters have a rank",
+                  day_to_text(&k->import->arena, key->since),
+                  member_list_percentage_text(m, total_of(key)));
     }
 }
 

@@ -245,13 +245,13 @@ static err check_rate(struct member_trial *t, const struct import_row *row, cons
     const bool has_reason = json_get_text_or_null(latest, "vat_exemption") != NULL;
     json_decref(latest);
     if (millionths > 0 && millionths < ONE_PERCENT) {
-        find_warning(&m->findings, &row->at, bytes_text(rate),
-                     "this VAT rate is below 1 percent; for 20 percent, write 20");
+        find_fault(&m->findings, &row->at, bytes_text(rate),
+                   "this VAT rate is below 1 percent; for 20 percent, write 20");
     }
     if (millionths > 0 && has_reason) {
-        find_warning(&m->findings, &row->at, bytes_text(rate),
-                     "this meter has a reason for an exemption, but VAT is charged; enter the rate "
-                     "0, or empty 'VAT exemption'");
+        find_fault(&m->findings, &row->at, bytes_text(rate),
+                   "this meter has a reason for an exemption, but VAT is charged; enter the rate "
+                   "0, or empty 'VAT exemption'");
     }
     if (millionths > 0 && seller != NULL && seller->cells[PEOPLE_VAT][0] == '\0') {
         find_warning(&m->findings, &row->at, bytes_text(rate),

@@ -24,6 +24,7 @@ energy_app_sources += files(
   'member_taxes.c',
   'member_trial.c',
   'membership.c',
+  'meter_aliases.c',
   'meter_holders.c',
   'meter_numbers.c',
   'meter_options.c',

@@ -168,9 +168,8 @@ static err change(struct opening *o, const struct member_account *account, struc
     }
     if (wanted.amount != NULL) {
         TRY(member_trial_add(o->trial, event_of(o, account, wanted.amount, wanted.day), &outcome));
-        find_warning(
-            &o->import->findings, NULL, bytes_of(NULL, 0),
-            "a positive opening balance is a member's debt, and a negative one her credit");
+        find_note(&o->import->findings, NULL, bytes_of(NULL, 0),
+                  "a positive opening balance is a member's debt, and a negative one her credit");
     }
     json_array_append_new(o->changes,
                           json_pack("{ss ss ss? ss? so so*}", "meter", account->party, "field",

@@ -416,7 +416,7 @@ static err end_day(struct merger *m)
 {
     struct import *im = m->im;
     if (m->day >= plan_day(im->plan, (int64_t)(clock_system().wall_ns(NULL) / NS_PER_S))) {
-        plan_notice(im->plan, "%s is not over yet and is left out", m->date);
+        plan_note(im->plan, "%s is not over yet and is left out", m->date);
         return err_ok();
     }
     if (m->takes == DAY_TAKES_NONE && m->recorded.is_unsettled) {
@@ -482,17 +482,17 @@ static err merge_all(struct merger *m)
     }
     import_note_outside(im);
     if (m->unallocated > 0) {
-        plan_notice(
+        plan_warning(
             im->plan,
             "%zu recorded readings of consumers are not in the files and keep the ledger's shares",
             m->unallocated);
     }
     if (m->unusable == 0 && num_abs(m->local[0] - m->local[1]) > (uint128)m->tolerance) {
-        plan_notice(im->plan,
-                    "the grid operator allocates %.3f kWh to consumers but %.3f kWh from "
-                    "producers; a community that sells bears the difference, and producers who "
-                    "sell are paid the consumers' total",
-                    (double)m->local[0] / 1e6, (double)m->local[1] / 1e6);
+        plan_warning(im->plan,
+                     "the grid operator allocates %.3f kWh to consumers but %.3f kWh from "
+                     "producers; a community that sells bears the difference, and producers who "
+                     "sell are paid the consumers' total",
+                     (double)m->local[0] / 1e6, (double)m->local[1] / 1e6);
     }
     im->counts.planned = list_import_request_count(&im->days);
     return err_ok();

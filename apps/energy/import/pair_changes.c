@@ -2,6 +2,7 @@
 
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
+#include "apps/energy/import/meter_aliases.h"
 #include "apps/energy/import/point_table.h"
 #include "apps/energy/import/price_changes.h"
 #include "apps/formats/list/meter_names.h"
@@ -30,6 +31,7 @@ struct planner {
     struct list_import *import;
     const struct points_list *numbers;
     struct point_table points;
+    struct meter_aliases aliases;
     struct map by_parties;
     struct pair *first, *last;
 };
@@ -105,7 +107,8 @@ static bool has_number(const struct planner *p, const struct point_row *point, c
         }
     }
     return strcmp(point->name, number) == 0 ||
-           meter_names_match(point->name, point->owner, true, number);
+           meter_names_match(meter_aliases_listed(&p->aliases, point->name), point->owner, true,
+                             number);
 }
 
 static bool has_owner(const struct point_row *point, const struct pair_row *row)
@@ -251,11 +254,10 @@ static void note_later_price(struct planner *p, const struct pair *pair,
         later = later->later;
     }
     if (later != NULL && (listed->later == NULL || later->since < listed->later->since)) {
-        find_warning(
-            &p->import->findings, &listed->row->at,
-            bytes_of(since, civil_day_print(later->since, since)),
-            "another price of this pair is recorded from this day on, and stays; add a row "
-            "for that day to change it");
+        find_note(&p->import->findings, &listed->row->at,
+                  bytes_of(since, civil_day_print(later->since, since)),
+                  "another price of this pair is recorded from this day on, and stays; add a row "
+                  "for that day to change it");
     }
 }
 
@@ -292,7 +294,12 @@ err pair_changes_plan(struct price_changes *c, const struct pair_rows *stated,
                       const struct points_list *numbers)
 {
     struct planner p = {.changes = c, .import = c->trial->import, .numbers = numbers};
-    const err e = stated->first == NULL ? err_ok() : plan(&p, stated);
+    if (stated->first == NULL) {
+        return err_ok();
+    }
+    err e = meter_aliases_read(p.import->law, NULL, &p.aliases);
+    e = failed(e) ? e : plan(&p, stated);
+    meter_aliases_done(&p.aliases);
     point_table_done(&p.points);
     map_done(&p.by_parties);
     return e;

@@ -63,11 +63,19 @@ struct message *plan_fault(struct plan *p, const char *fmt, ...)
     return fault;
 }
 
-void plan_notice(struct plan *p, const char *fmt, ...)
+void plan_warning(struct plan *p, const char *fmt, ...)
 {
     va_list ap;
     va_start(ap, fmt);
     add_message(&p->notices, SEVERITY_WARNING, fmt, ap);
+    va_end(ap);
+}
+
+void plan_note(struct plan *p, const char *fmt, ...)
+{
+    va_list ap;
+    va_start(ap, fmt);
+    add_message(&p->notices, SEVERITY_NOTE, fmt, ap);
     va_end(ap);
 }
 
@@ -351,10 +359,10 @@ static void tell_stranger(struct plan *p, const struct meter_point *m, const cha
 {
     const char *does = m->produces ? "produces" : "consumes";
     if (is_named(&p->options.left_out, m->id, m->name)) {
-        plan_notice(p, "%s is left out, as --leave-out says", m->name);
+        plan_note(p, "%s is left out, as --leave-out says", m->name);
     } else if (m->sum_mwh == 0) {
-        plan_notice(p, "%s is left out: nothing but zeros, and %s has no such meter that %s",
-                    m->name, p->law->name, does);
+        plan_note(p, "%s is left out: nothing but zeros, and %s has no such meter that %s", m->name,
+                  p->law->name, does);
     } else if (find_inlet(p, party, !m->produces, false) != NULL) {
         p->rejected = true;
         struct message *fault =
@@ -482,7 +490,7 @@ static void check_without(struct plan *p)
             there |= find_point(p, &p->inlets[k], name) != NULL;
         }
         if (there) {
-            plan_notice(p, "%s is in the files; its readings count, whatever --without says", name);
+            plan_note(p, "%s is in the files; its readings count, whatever --without says", name);
         } else if (!known) {
             plan_fault(p, "--without %s: %s has no such member", name, p->law->name);
         }

@@ -106,7 +106,8 @@ void plan_done(struct plan *p);
  * message_suggest. */
 struct message *plan_fault(struct plan *p, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
-void plan_notice(struct plan *p, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void plan_warning(struct plan *p, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void plan_note(struct plan *p, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* Writes them to standard error. */
 void plan_write_messages(const struct plan_messages *list);

@@ -191,7 +191,7 @@ static void tell_of_pause(struct move *v, bool is_paused, bool has_work, bool dr
                    "`concordat contract resume %s --propose --grace 0`",
                    v->old.name);
     } else if (!is_paused && !has_work) {
-        (dry_run ? find_warning : find_fault)(
+        (dry_run ? find_note : find_fault)(
             f, NULL, bytes_text(v->old.name),
             "this contract could still collect its balances; as the last step before they move, "
             "the institutions stop it with `concordat contract pause`");
@@ -402,40 +402,50 @@ static void on_adjustment(void *ctx, struct table_row *row)
                         strcmp(field_text(row, "amount"), "0.00 EUR") != 0;
 }
 
-static err has_taken_balances(struct move *v, const char *contract, bool *ret)
+static bool have_same_organiser(const struct law *a, const struct law *b)
+{
+    const struct bytes role = bytes_text("organiser");
+    return bytes_equal(rules_party_in_role(law_today(a), role),
+                       rules_party_in_role(law_today(b), role));
+}
+
+static err has_taken_balances(const struct law *old, const char *contract, bool *ret)
 {
     struct law law;
     struct rows rows = {0};
-    struct moved_search search = {.reason = v->old.name};
-    TRY(law_load(v->old.session, contract, &law));
+    struct moved_search search = {.reason = old->name};
+    TRY(law_load(old->session, contract, &law));
     const struct table_scan all = {law.programs[0], "adjustment",  NULL,
                                    ROWS_VISIBLE,    on_adjustment, &search};
     const bool is_candidate = community_is_template(&law) &&
                               program_has_field(all.program, "adjustment", "reason") &&
-                              strcmp(organiser_of(v, &law), organiser_of(v, &v->old)) == 0;
-    const err e = is_candidate ? rows_for_each(v->old.session, &all, false, &rows) : err_ok();
+                              have_same_organiser(&law, old);
+    const err e = is_candidate ? rows_for_each(old->session, &all, false, &rows) : err_ok();
     law_done(&law);
     *ret = search.is_found;
     return e;
 }
 
-static err check_not_moved(struct move *v)
+err predecessor_check_not_moved(const struct law *old, const char *except)
 {
     json_auto_t *names = json_object();
     const char *name = NULL;
     json_t *unused = NULL;
-    TRY(bank_list_contracts(v->old.session, names));
-    json_object_del(names, v->import->law->name);
+    if (!community_is_predecessor(old)) {
+        return err_ok();
+    }
+    TRY(bank_list_contracts(old->session, names));
+    json_object_del(names, except == NULL ? old->name : except);
     json_object_foreach(names, name, unused)
     {
         bool has_taken = false;
-        const err e = has_taken_balances(v, name, &has_taken);
+        const err e = has_taken_balances(old, name, &has_taken);
         TRY(err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e); /* another's */
         if (has_taken) {
-            return err_fail(&v->old.session->why, ERR_CONFLICT,
+            return err_fail(&old->session->why, ERR_CONFLICT,
                             "the balances of %s have moved to %s, and would be collected twice; go "
                             "on with that community, and change its settings by an upgrade",
-                            v->old.name, name);
+                            old->name, name);
         }
     }
     return err_ok();
@@ -461,7 +471,7 @@ static err read_all(struct move *v, const struct predecessor_request *r, json_t 
                         "role over after the move",
                         v->import->law->name, v->old.name, organiser_of(v, &v->old));
     }
-    TRY(check_not_moved(v));
+    TRY(predecessor_check_not_moved(&v->old, v->import->law->name));
     /* First, so that nothing changes during the other reads. */
     TRY(pause_ask(s, bytes_text(v->old.name), &info));
     const bool is_paused = info.paused_since_s != 0;

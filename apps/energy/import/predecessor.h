@@ -16,4 +16,8 @@ struct predecessor_request {
 err predecessor_read(struct list_import *m, const struct predecessor_request *request,
                      json_t *balances) ERR_MUST_USE;
 
+/* Fails with CONFLICT if a community other than `except`, which may be NULL, has taken over the
+ * balances of this contract. It still shows them, also if it is resumed. DENIED, TIMEOUT. */
+err predecessor_check_not_moved(const struct law *old, const char *except) ERR_MUST_USE;
+
 #endif

@@ -128,9 +128,9 @@ static void report_incomplete(struct month *m, const struct price_day *d)
                      local_day_clock(m->zone, &d->local, hole, from),
                      local_day_clock(m->zone, &d->local, find_slot(d, hole, true), to));
     if (is_edge) {
-        find_warning(&m->import->findings, &d->at, bytes_text(time),
-                     "this day is skipped, since the files lack these of its prices; import it "
-                     "together with the file that has them");
+        find_note(&m->import->findings, &d->at, bytes_text(time),
+                  "this day is skipped, since the files lack these of its prices; import it "
+                  "together with the file that has them");
         return;
     }
     find_fault(
@@ -353,15 +353,15 @@ static void check_magnitude(struct price_changes *c, const struct schedule *s)
     }
     const struct bytes highest = bytes_text(price_text(most, &import->arena));
     if (above * 100 > count * PRICE_SPIKES_PERCENT) {
-        find_warning(&import->findings, &s->days[0]->at, highest,
-                     "%zu percent of the prices of '%s' exceed the contract's highest price of %s, "
-                     "which would be billed instead; check their unit",
-                     above * 100 / count, s->name, price_text(limit, &import->arena));
+        find_fault(&import->findings, &s->days[0]->at, highest,
+                   "%zu percent of the prices of '%s' exceed the contract's highest price of %s, "
+                   "which would be billed instead; check their unit",
+                   above * 100 / count, s->name, price_text(limit, &import->arena));
     } else if (price_is_tiny(most)) {
-        find_warning(&import->findings, &s->days[0]->at, highest,
-                     "no price of '%s' is higher than this, which is less than a cent; check their "
-                     "unit",
-                     s->name);
+        find_fault(&import->findings, &s->days[0]->at, highest,
+                   "no price of '%s' is higher than this, which is less than a cent; check their "
+                   "unit",
+                   s->name);
     }
 }
 
@@ -374,8 +374,8 @@ static err plan_schedule(struct price_changes *c, const struct schedule *s, stru
         next++;
     }
     if (next > 0) {
-        find_warning(&import->findings, &s->days[0]->at, date_text(&import->arena, c->earliest),
-                     "the contract takes prices from this day on; earlier ones are skipped");
+        find_note(&import->findings, &s->days[0]->at, date_text(&import->arena, c->earliest),
+                  "the contract takes prices from this day on; earlier ones are skipped");
     }
     err e = err_ok();
     while (next < s->day_count && !failed(e)) {

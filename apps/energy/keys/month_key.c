@@ -83,12 +83,13 @@ err key_table_read_key(const struct key_request *r, struct key_table *t)
     }
     t->totals[0] = WHOLE;
     if (key.since > t->first_day) {
-        find_warning(r->findings, NULL, date,
-                     "the key changes on this day, and the file has the new shares");
+        find_note(r->findings, NULL, date,
+                  "the key changes on this day, and the file has the new shares");
     }
     if (key.rounds > 1 || key.ranks > 0) {
-        find_warning(r->findings, NULL, date,
-                     "this key has ranks or further rounds, and the file has only its shares");
+        find_fault(r->findings, NULL, date,
+                   "this key has ranks or further rounds, and this layout holds only shares; "
+                   "choose one with a coefficient for each period");
     }
     return err_ok();
 }

@@ -24,7 +24,7 @@ static void check_complete(const struct key_request *r, const struct key_table *
                            const struct recorded_day *d, struct bytes date)
 {
     void (*report)(struct findings *, const struct place *, struct bytes, const char *, ...) =
-        r->allows_gaps ? find_warning : find_fault;
+        r->allows_gaps ? find_note : find_fault;
     const char *remedy = r->allows_gaps
                              ? "they count as zero"
                              : "import them, or let them count as zero with --allow-gaps";

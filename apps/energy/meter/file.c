@@ -31,10 +31,10 @@ static void tell_table(const struct table *t, const struct layout *l, const char
                  : t->separator == ';' ? "';'"
                                        : "','");
     }
-    find_warning(take->findings, &at, bytes_of(NULL, 0), "%s; %s%s", l->format, facts, text);
+    find_note(take->findings, &at, bytes_of(NULL, 0), "%s; %s%s", l->format, facts, text);
     if (l->id_from_name) {
-        find_warning(take->findings, &at, bytes_text(l->meter_id),
-                     "the meter's id is taken from the file's name");
+        find_note(take->findings, &at, bytes_text(l->meter_id),
+                  "the meter's id is taken from the file's name");
     }
 }
 
@@ -85,8 +85,7 @@ static bool read_table(const struct table *t, const char *path, bool plain, stru
     bool known = tabular_recognise(t, path, take, &l) && (plain || !l.plain || l.mapped);
     if (known && !plain && l.refusal != NULL) { /* beside a sheet that has readings */
         struct place at = {.file = t->source->name, .sheet = t->sheet};
-        find_warning(take->findings, &at, bytes_of(NULL, 0), "this sheet is left out: %s",
-                     l.refusal);
+        find_note(take->findings, &at, bytes_of(NULL, 0), "this sheet is left out: %s", l.refusal);
     } else if (known) {
         note_layout(&l, take);
         tabular_read(t, &l, take, facts);
@@ -171,8 +170,8 @@ static void read_workbook(struct source *s, const char *path, struct take *take)
             known++;
         } else {
             at.sheet = t.sheet;
-            find_warning(take->findings, &at, bytes_of(NULL, 0),
-                         "no readings: this sheet is left out");
+            find_note(take->findings, &at, bytes_of(NULL, 0),
+                      "no readings: this sheet is left out");
             table_each(&t, take->findings, ignore_row, NULL); /* unless it is damaged */
         }
     }
@@ -198,7 +197,7 @@ static bool read_document(struct source *s, struct bytes begin, struct take *tak
             take->judged = false;
             source_rewind(s);
             DOCUMENTS[i]->read(s, take);
-            find_warning(take->findings, &at, bytes_of(NULL, 0), "%s", DOCUMENTS[i]->name);
+            find_note(take->findings, &at, bytes_of(NULL, 0), "%s", DOCUMENTS[i]->name);
             return true;
         }
     }

@@ -105,8 +105,8 @@ static void begin_series(struct xml *x, const char **attributes)
         r->code.kind = SERIES_OTHER;
     }
     if (r->code.kind == SERIES_OTHER) {
-        find_warning(r->take->findings, &at, bytes_text(code),
-                     "this meter code is not read: it is not the meter's total electricity");
+        find_note(r->take->findings, &at, bytes_text(code),
+                  "this meter code is not read: it is not the meter's total electricity");
     } else if (r->unit == NULL || r->unit->power) {
         find_fault(r->take->findings, &at, bytes_text(unit),
                    "no unit of electric energy: kWh is expected; is this a gas meter?");

@@ -205,8 +205,8 @@ static bool find_instant(struct mscons *m, const struct segment *s, int64_t loca
               "times with an offset (format 303)");
         return false;
     }
-    find_warning(m->take->findings, &s->at, bytes_of("", 0),
-                 "times without an offset are read as %s", name);
+    find_note(m->take->findings, &s->at, bytes_of("", 0), "times without an offset are read as %s",
+              name);
     return true;
 }
 
@@ -371,8 +371,8 @@ static void read_register(struct mscons *m, const struct segment *s)
               "a register reading or a peak and no load profile; ask for 1-1:1.29.0 "
               "(consumption) or 1-1:2.29.0 (feed-in)");
     } else if (measure != 1 && measure != 2) {
-        find_warning(m->take->findings, &s->at, obis,
-                     "left out: only 1.29.0 (consumption) and 2.29.0 (feed-in) count");
+        find_note(m->take->findings, &s->at, obis,
+                  "left out: only 1.29.0 (consumption) and 2.29.0 (feed-in) count");
     } else {
         m->point = take_point(m->take, bytes_text(m->meter),
                               measure == 1 ? METER_CONSUMES : METER_PRODUCES, &s->at);

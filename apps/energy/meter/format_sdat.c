@@ -133,8 +133,8 @@ static void begin_observations(struct xml *x)
     b->point = TAKE_NO_POINT;
     if (b->side == METER_ASK) {
         struct place at = place_of(x);
-        find_warning(s->take->findings, &at, bytes_of("", 0),
-                     "left out: readings of neither a consumption nor a production metering point");
+        find_note(s->take->findings, &at, bytes_of("", 0),
+                  "left out: readings of neither a consumption nor a production metering point");
         return;
     }
     if (b->product[0] == '\0') {
@@ -146,10 +146,10 @@ static void begin_observations(struct xml *x)
                                                     : METER_METERED;
     if (b->amount == METER_METERED && strcmp(b->product, TOTAL) != 0) {
         struct place at = place_of(x);
-        find_warning(s->take->findings, &at, bytes_of("", 0),
-                     "left out: readings of product %s; only " TOTAL ", the whole active energy, "
-                     "counts",
-                     b->product);
+        find_note(s->take->findings, &at, bytes_of("", 0),
+                  "left out: readings of product %s; only " TOTAL ", the whole active energy, "
+                  "counts",
+                  b->product);
         return;
     }
     if (find_unit(x) && find_times(x)) {

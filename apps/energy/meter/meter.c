@@ -318,13 +318,13 @@ static void tell_remarks(struct meter *m)
     struct bytes none = {NULL, 0};
     for (size_t i = 0; i < TAKE_REMARKS; i++) {
         if (m->take.remarks[i] > 0) {
-            find_warning(&m->findings, NULL, none, "%llu %s",
-                         (unsigned long long)m->take.remarks[i], TEXTS[i]);
+            find_note(&m->findings, NULL, none, "%llu %s", (unsigned long long)m->take.remarks[i],
+                      TEXTS[i]);
         }
     }
     if (m->corrected > 0) {
-        find_warning(&m->findings, NULL, none, "%llu readings are replaced by a later delivery",
-                     (unsigned long long)m->corrected);
+        find_note(&m->findings, NULL, none, "%llu readings are replaced by a later delivery",
+                  (unsigned long long)m->corrected);
     }
 }
 

@@ -442,20 +442,20 @@ static void settle_others(struct tabular *s)
             findings_suggest(s->take->findings, "leave-out", name);
         } else if (heading.size > 0 && ++unread <= UNREAD_NAMED_MAX) {
             take_left_out(s->take, bytes_text(o->heading));
-            find_warning(s->take->findings, &at, none, "'%.*s': this column is not read",
-                         (int)heading.size, (const char *)heading.data);
+            find_note(s->take->findings, &at, none, "'%.*s': this column is not read",
+                      (int)heading.size, (const char *)heading.data);
         }
     }
     if (unread > UNREAD_NAMED_MAX) {
         at.column = 0;
-        find_warning(s->take->findings, &at, none, "%zu more columns are not read",
-                     unread - UNREAD_NAMED_MAX);
+        find_note(s->take->findings, &at, none, "%zu more columns are not read",
+                  unread - UNREAD_NAMED_MAX);
     }
     if (s->has_unexplained_shares) {
         at.column = 0;
-        find_warning(s->take->findings, &at, none,
-                     "to read the self-consumed energy as the community's shares, give "
-                     "--consumption net, or --consumption gross if the consumption includes it");
+        find_note(s->take->findings, &at, none,
+                  "to read the self-consumed energy as the community's shares, give "
+                  "--consumption net, or --consumption gross if the consumption includes it");
     }
 }
 

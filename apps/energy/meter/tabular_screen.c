@@ -57,8 +57,8 @@ static bool screen_columns(struct tabular *s, const struct row *row)
         free(v.meter);
         if (replaced[found[i]] || (replaced[QUANTITY_FOREIGN] && tabular_is_left_out(s, text))) {
             take_left_out(s->take, heading);
-            find_warning(s->take->findings, &at, heading, "this column is not read: it is %s",
-                         WHAT[found[i]]);
+            find_note(s->take->findings, &at, heading, "this column is not read: it is %s",
+                      WHAT[found[i]]);
         } else {
             good = false;
             find_fault(s->take->findings, &at, heading,
@@ -74,7 +74,7 @@ static bool screen_columns(struct tabular *s, const struct row *row)
 
 static void report_as_name(struct findings *f, const struct place *at, struct bytes text)
 {
-    find_warning(f, at, text, "this is taken for a name; the values are read as total electricity");
+    find_note(f, at, text, "this is taken for a name; the values are read as total electricity");
 }
 
 /* A title may name the scheme if the table says by itself whose energy it has, or which. */
@@ -148,8 +148,8 @@ bool tabular_screen_head(struct tabular *s)
     const enum quantity q =
         sheet == NULL ? QUANTITY_TOTAL : classify_title(s, &at, bytes_text(sheet));
     if (q != QUANTITY_TOTAL) {
-        find_warning(s->take->findings, &at, bytes_of(NULL, 0),
-                     "this sheet is left out: by its name it is %s", WHAT[q]);
+        find_note(s->take->findings, &at, bytes_of(NULL, 0),
+                  "this sheet is left out: by its name it is %s", WHAT[q]);
         return false;
     }
     table_each(s->table, &s->quiet, screen_head_row, &k);
@@ -208,7 +208,7 @@ static bool screen_meter(struct tabular *s, const struct row *row, struct findin
     const struct place at = tabular_place(s, row, s->layout->meter);
     if (take_is_left_out(s->take, id)) {
         take_left_out(s->take, id);
-        find_warning(f, &at, id, "the rows of this gas or heat meter are left out");
+        find_note(f, &at, id, "the rows of this gas or heat meter are left out");
     } else {
         char clean[HEADING_MAX] = "";
         (void)words_clean(id, clean);
@@ -230,8 +230,8 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
     if (code.size > 0 && l->quantity < s->label_count &&
         strcmp(words_fold(code, folded), l->active_code) != 0) {
         const struct place at = tabular_place(s, row, l->quantity);
-        find_warning(f, &at, code, "this row is left out: by its column '%s' it is %s",
-                     s->labels[l->quantity].heading, WHAT[QUANTITY_FOREIGN]);
+        find_note(f, &at, code, "this row is left out: by its column '%s' it is %s",
+                  s->labels[l->quantity].heading, WHAT[QUANTITY_FOREIGN]);
         return false;
     }
     for (uint32_t i = 0; i < row->count && i < s->label_count; i++) {
@@ -248,8 +248,8 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
         }
         if (q == QUANTITY_FOREIGN && c->announced && !has_production(s->layout)) {
             const struct place at = tabular_place(s, row, i);
-            find_warning(f, &at, row->cells[i].text,
-                         "this row is left out: by its column '%s' it is %s", c->heading, WHAT[q]);
+            find_note(f, &at, row->cells[i].text,
+                      "this row is left out: by its column '%s' it is %s", c->heading, WHAT[q]);
             remember_volume_meter(s, row);
             return false;
         }

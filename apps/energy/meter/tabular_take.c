@@ -374,8 +374,8 @@ static bool has_reading(struct tabular *s, const struct row *row, const struct v
 {
     if (!number_blank(row_text(row, v->total))) {
         const struct place tariff = tabular_place(s, row, column);
-        find_warning(s->take->findings, &tariff, bytes_of(NULL, 0),
-                     "the columns of single tariffs are not read where the row has their total");
+        find_note(s->take->findings, &tariff, bytes_of(NULL, 0),
+                  "the columns of single tariffs are not read where the row has their total");
         return false;
     }
     if (number_blank(row_text(row, column))) {
@@ -493,8 +493,8 @@ static bool twin_has_sums(struct tabular *s, const struct row *row)
         moment_parse(&row->cells[from], s->dates, s->table->date1904, &start) &&
         moment_parse(&row->cells[until], s->dates, s->table->date1904, &end) && start.date &&
         end.s - start.s >= SHORT_DAY_S) {
-        find_warning(s->take->findings, &at, bytes_of(NULL, 0),
-                     "the second table has daily totals and is not read");
+        find_note(s->take->findings, &at, bytes_of(NULL, 0),
+                  "the second table has daily totals and is not read");
         return true;
     }
     find_fault(s->take->findings, &at, bytes_of(NULL, 0), "%s: %s", l->format, TWO_TABLES);
@@ -519,8 +519,8 @@ static bool take_row(void *ctx, const struct row *row)
                        "another table begins here: put it into a file or a sheet of its own");
             return false;
         }
-        find_warning(s->take->findings, &at, first_text(row),
-                     "this row is left out: a sum, a note or a heading");
+        find_note(s->take->findings, &at, first_text(row),
+                  "this row is left out: a sum, a note or a heading");
         tabular_check_note_units(s, row);
         return true;
     }

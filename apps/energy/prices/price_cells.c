@@ -88,8 +88,7 @@ bool price_cell_read(const struct list *l, const struct row *row, const struct c
         return false;
     }
     if (rounded) {
-        find_warning(l->findings, LIST_AT(l, row), text,
-                     "this price is rounded to 0.00001 EUR/kWh");
+        find_note(l->findings, LIST_AT(l, row), text, "this price is rounded to 0.00001 EUR/kWh");
     }
     return true;
 }

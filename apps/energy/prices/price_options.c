@@ -46,8 +46,8 @@ bool price_is_tiny(int64_t price)
 void price_check_tiny(int64_t price, const struct place *at, struct findings *f, struct arena *a)
 {
     if (price_is_tiny(price)) {
-        find_warning(f, at, bytes_text(price_text(price, a)),
-                     "this price is less than a cent; check the unit of its column");
+        find_fault(f, at, bytes_text(price_text(price, a)),
+                   "this price is less than a cent; check the unit of its column");
     }
 }
 

@@ -366,8 +366,8 @@ static bool is_second_auction(const struct list *l, const struct row *row, uint3
 {
     const bool is_second = list_text_is(list_text(row, column), "sequence 2|sequence sequence 2|2");
     if (is_second) {
-        find_warning(l->findings, LIST_AT(l, row), list_text(row, column),
-                     "this row is skipped; only the first auction is read");
+        find_note(l->findings, LIST_AT(l, row), list_text(row, column),
+                  "this row is skipped; only the first auction is read");
     }
     return is_second;
 }
@@ -382,7 +382,7 @@ static void report_unused_numbers(const struct reader *r, uint32_t prices)
         const bool is_used = i == prices || i == c->date || i == c->time || i == c->end_date ||
                              i == c->end_time || list_text_is(heading, "sequence");
         if (!is_used && heading.size > 0 && list_has_numbers(l, i)) {
-            find_warning(l->findings, NULL, heading, "this column of %s is not used", l->path);
+            find_note(l->findings, NULL, heading, "this column of %s is not used", l->path);
         }
     }
 }

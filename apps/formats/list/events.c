@@ -342,7 +342,8 @@ json_t *list_events(struct list *l, const struct list_schema *schema,
         if (f == list_mapping_extra(&c.mapping, "share")) {
             list_shares_prepare(l, f);
         }
-        if (c.personal && f->column == NO_COLUMN && f->constant == NULL) {
+        const bool is_derived = bytes_equal(f->field.name, bytes_text("listed_name"));
+        if (c.personal && f->column == NO_COLUMN && f->constant == NULL && !is_derived) {
             find_note(l->findings, NULL, f->field.name,
                       "no column was found for these optional values, so they stay empty");
         }

@@ -78,7 +78,10 @@ export function AdjustForm({ of, who, ...form }: AdjustProps) {
 function editsOf(of: Community, { who, day, kind, reason, amount, rate }: Adjustment) {
   const keys = { day, kind, reason };
   const forms = {
-    change: { fixed: keys, given: { amount, vat_rate: rate }, without: ["additional"] },
+    change:
+      kind === "write_off"
+        ? { fixed: keys, given: { amount }, without: ["vat_rate", "may_owe", "additional"] }
+        : { fixed: keys, given: { amount, vat_rate: rate }, without: ["additional"] },
     cancel: {
       fixed: { ...keys, amount: new Amount("0.00 EUR") },
       without: ["vat_rate", "may_owe", "additional"],

@@ -51,9 +51,9 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
   const stored = useStoredFile(of.name);
   const [last, setLast] = useState<{ work: Work; isDraft: boolean; stored?: File }>();
   const orderOf = (isDraft: boolean) => ({ options: optionsOf(billing, isDraft) });
-  async function make(isDraft: boolean, strict = !isDraft): Promise<void> {
+  async function make(isDraft: boolean): Promise<void> {
     const { options } = orderOf(isDraft);
-    const order = { options: { ...options, strict: `${strict}`, "as-issued": "true" } };
+    const order = { options: { ...options, "as-issued": "true" } };
     setLast({ stored, isDraft, work: await runAndSeal("invoices", order) });
     noteChange(); // the archive has new letters to post
   }
@@ -63,7 +63,7 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
   const work = none ? undefined : made?.work;
   async function onReissued(): Promise<void> {
     listed.again();
-    if (work) await make(false, false);
+    if (work) await make(false);
   }
   return (
     <Card title={t("community.bills")}>
@@ -79,11 +79,6 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
           title={t(none ? "community.bills.not" : "community.bills.remarks")}
           lines={lines}
         />
-      )}
-      {none && made?.work.exit === 1 && !made.isDraft && (
-        <div class="buttons">
-          <Action label={t("community.bills.anyway")} run={() => make(false, false)} />
-        </div>
       )}
       {work && (
         <InvoiceFiles

@@ -120,7 +120,8 @@ export function InvoiceFiles(props: { of: Community; work: Work; bills: Bill[]; 
   const copies = bills.flatMap(({ party, sales }) =>
     (sales?.documents ?? []).map(({ issued }) => ({ party, issued })),
   );
-  const rows = rowsOf(bills);
+  // A document that the job has left out is not in the archive.
+  const rows = rowsOf(bills).filter(({ archive }) => work.exit === 0 || draft || archive?.revision);
   const files = work.files.toSorted((a, b) => a.name.localeCompare(b.name));
   const toPrint = files.filter(({ name }) => !(name in LABELS));
   const button = ({ name, content }: Work["files"][number]) => (

@@ -187,7 +187,7 @@ function actionsOf(records: Records, meter: Meter) {
       price: isProducer ? priceOn(meter, nextFirstIn(of)).price : undefined,
     },
     given: { since: last && addDays(last, 1) },
-    without: ["price", "vat_rate"],
+    without: ["price", "vat_rate", "listed_name"],
     help: t("member.resume.help"),
   };
   const takesPart = spansOf(meter).length > 0;

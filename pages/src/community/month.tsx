@@ -22,7 +22,7 @@ import { Checklist } from "./checklist";
 import { Coefficients } from "./coefficients";
 import { type Community, rowsOf, total } from "./contract";
 import { type Daily, Gaps, readingsOf } from "./gaps";
-import { ClosePeriod, dryRun, periodAround } from "./period";
+import { ClosePeriod, dryRun, hasDocuments, periodAround } from "./period";
 import { Unsettled, unsettledOf } from "./unsettled";
 
 interface Of {
@@ -185,16 +185,17 @@ function Afterwards({ of, month }: Of) {
 function Managed({ of, month, state, onChange }: Of & { state: State; onChange(): void }) {
   const { around, daily, missing } = state;
   const [chosen, setChosen] = useState<string>();
+  const [excused, setExcused] = useState<string[]>([]);
   const isClosed = !!around?.isClosed;
   const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
   const isBillable = daily.length > 0 || isClosed;
   const months = monthsOfPeriod(period);
   const isSettled = !state.unsettled.some(({ day }) => months.includes(day.slice(0, 7)));
   const trial = useLoad(
-    async () => (isBillable && isSettled ? dryRun(of, period) : undefined),
-    [period, state],
+    async () => (isBillable && isSettled ? dryRun(of, period, excused) : undefined),
+    [period, state, excused],
   );
-  const hasDrafts = isBillable && isSettled && (!isClosed || !!trial.value?.report?.documents);
+  const hasDrafts = isBillable && isSettled && (!isClosed || hasDocuments(trial.value));
   const billed = { of, period, isClosed, hasDrafts };
   const listed = useBills(billed, state);
   const bills = listed.value?.bills ?? [];
@@ -225,7 +226,8 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
       <Incomplete state={state} />
       {isBillable && !isFinal && !(isClosed && trial.state === "loading") && (
         <ClosePeriod
-          {...{ month, period, isClosed, isSettled, trial }}
+          {...{ month, period, isClosed, isSettled, trial, excused }}
+          onExcused={setExcused}
           onPeriod={setChosen}
           onChange={onChange}
         />

@@ -1,9 +1,10 @@
 /** Closing a month, quarter or year: a dry run, then an event a party. */
 
+import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
 import { prepareUnsigned, trialOf } from "../forms/trial";
 import { type Job, runJob } from "../jobs/job";
-import { MemberLink, shortDay } from "../jobs/parts";
+import { MemberLink, shortDay, withName } from "../jobs/parts";
 import { JobResult, type Shown } from "../jobs/screen";
 import { euros } from "../my/euros";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
@@ -35,6 +36,9 @@ type Report = {
   producer_documents?: number;
   producer_invoiced_cents?: number;
   readings?: ReadingIssue[];
+  /** The members who are not billed, and how many documents they would get. */
+  left_out: string[];
+  withheld_documents: number;
 };
 type DryRun = Job<Report, { period: string; months: number }>;
 
@@ -66,13 +70,22 @@ export async function tryEvent(of: Community, event: string, args: Values) {
   return told?.end === "accepted" ? told : undefined;
 }
 
-/** Undefined while the period is not over. */
-export async function dryRun(of: Community, period: string): Promise<DryRun | undefined> {
+/** Whether closing would issue a document, also to members whom it leaves out for now. */
+export function hasDocuments(job: DryRun | undefined): boolean {
+  return !!(job?.report?.documents || job?.report?.withheld_documents);
+}
+
+/** Undefined while the period is not over. The `excused` meters are billed as they are. */
+export async function dryRun(
+  of: Community,
+  period: string,
+  excused: string[] = [],
+): Promise<DryRun | undefined> {
   const months = monthsOfPeriod(period);
   if (months.some((month) => month >= todayIn(of).slice(0, 7))) return undefined;
   const job: DryRun = await runJob(
     { name: "community-close", actions: ["close_sale", "close_part"], of, as: visit() },
-    { options: { month: period } },
+    { options: { month: period, excuse: excused.join("\n") } },
   );
   for (const { args } of job.events) {
     insist(args.period === `${months[0]}-01` && +args.months === months.length, "another period");
@@ -80,13 +93,30 @@ export async function dryRun(of: Community, period: string): Promise<DryRun | un
   return { ...job, findings: withNames(of, job.findings) };
 }
 
-function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
+interface Excusing {
+  excused: string[];
+  onExcused(meters: string[]): void;
+}
+
+function ReadingIssues({ issues, excused, onExcused }: Excusing & { issues: ReadingIssue[] }) {
+  const [ticked, setTicked] = useState(excused);
   if (issues.length === 0) return null;
+  const toggle = (meter: string) =>
+    setTicked(ticked.includes(meter) ? ticked.filter((one) => one !== meter) : [...ticked, meter]);
+  const box = ({ meter }: ReadingIssue) => (
+    <input
+      type="checkbox"
+      aria-label={`${t("community.issues.excuse")}: ${withName(meter)}`}
+      checked={ticked.includes(meter)}
+      onChange={() => toggle(meter)}
+    />
+  );
   const span = ({ first, last }: ReadingIssue) =>
     first === last ? shortDay(first) : `${shortDay(first)} – ${shortDay(last)}`;
   return (
     <>
       <h3>{t("community.issues")}</h3>
+      <p>{t("community.issues.help")}</p>
       <Table
         caption={t("community.issues")}
         rows={issues}
@@ -95,8 +125,14 @@ function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
           { head: t("community.what"), cell: (one) => t(`community.issues.${one.issue}`) },
           { head: t("community.books.period"), cell: span },
           { head: t("community.issues.days"), cell: (one) => one.days, figures: true },
+          { head: t("community.issues.excuse"), cell: box },
         ]}
       />
+      <div class="buttons">
+        <button type="button" onClick={() => onExcused(ticked)}>
+          {t("community.issues.apply")}
+        </button>
+      </div>
     </>
   );
 }
@@ -121,13 +157,14 @@ export function amountsOf(report: Report, isClosed: boolean): [string, string][]
   ]);
 }
 
-function Outcome(props: Shown<DryRun> & { period: string; isClosed: boolean; onChange(): void }) {
-  const { period, isClosed, onChange } = props;
+function Outcome(
+  props: Shown<DryRun> & Excusing & { period: string; isClosed: boolean; onChange(): void },
+) {
+  const { period, isClosed, onChange, excused, onExcused } = props;
   const { report } = props.job;
   if (report === undefined) return null;
-  // The card of the readings has one month's gaps already.
-  const isMonth = monthsOfPeriod(period).length === 1;
-  const issues = (report.readings ?? []).filter(({ issue }) => !isMonth || issue !== "gaps");
+  const issues = <ReadingIssues issues={report.readings ?? []} {...{ excused, onExcused }} />;
+  if (report.documents === 0 && report.left_out.length > 0) return issues;
   return (
     <>
       {report.documents === 0 ? (
@@ -157,7 +194,7 @@ function Outcome(props: Shown<DryRun> & { period: string; isClosed: boolean; onC
           />
         </>
       )}
-      <ReadingIssues issues={issues} />
+      {report.documents > 0 && issues}
     </>
   );
 }
@@ -169,6 +206,8 @@ export function ClosePeriod(props: {
   isSettled: boolean;
   trial: Load<DryRun | undefined>;
   onPeriod(period: string): void;
+  excused: string[];
+  onExcused(meters: string[]): void;
   /** Loads the whole month again, with its draft bills. */
   onChange(): void;
 }) {

@@ -15,7 +15,7 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { type Community, NEVER } from "./contract";
-import { closedPeriods, dryRun } from "./period";
+import { closedPeriods, dryRun, hasDocuments } from "./period";
 
 const CLOSINGS = ["close_part", "close_sale"];
 /** They concern the month of their legal date. */
@@ -105,7 +105,7 @@ async function readOn(of: Community): Promise<Progress> {
 
 /** Whether closing the period again would issue a document. */
 async function isStale(of: Community, period: string): Promise<boolean> {
-  return !!(await dryRun(of, period))?.report?.documents;
+  return hasDocuments(await dryRun(of, period));
 }
 
 /** Periods with unsettled days cannot be tried yet. A closed period `also` is tried in any case. */

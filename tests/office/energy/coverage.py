@@ -11,7 +11,7 @@ FEATURES = (
     "the community as seller", "producers as sellers", "energy from one's own roof", "excise",
     "a pair's price", "the schedule home", "the schedule spot", "two VAT rates of one producer")
 COUNTED = (
-    "write-offs", "write-offs refused for their VAT", "changes of the seller",
+    "write-offs", "write-offs with VAT", "changes of the seller",
     "lists that withdraw a key",
     "months of schedules corrected", "months imported in parts of days",
     "months imported by the quarter-hour", "months imported with estimates",

@@ -6,7 +6,7 @@ import re
 
 import harness
 from banking.clerk import Clerk, check_payee
-from energy import checks, coverage, facts, model, payers
+from energy import checks, coverage, facts, model, names, payers
 from energy.facts import days, months_after
 from energy.grid import Grid
 from energy.member_list import MemberList, euros, per_kwh, value_on
@@ -14,6 +14,7 @@ from energy.names import CONTRACT, MANAGER, ledger_name, party_of
 from energy.price_files import PriceFiles
 from energy.readings import Readings
 from energy.records import Records
+from reading_gaps import excuse_all
 
 
 def written(name, value):
@@ -59,7 +60,7 @@ class Office:
         self.shared = {}  # by month: the beliefs and the energy that the ledger must have
         self.months = {}  # the last model.Month of each, and its flows
         self.written_off = collections.Counter()
-        self.taxed_losses = collections.Counter()  # the part that was written off at 20 %
+        self.taxed_losses = collections.Counter()  # the VAT that her write-offs have reclaimed
         self.declared = self.setting.start  # the first quarter without a VAT return
         self.has_adjusted = False  # since the adjustments were last read
 
@@ -84,10 +85,11 @@ class Office:
 
     def found(self):
         s = self.setting
-        names = {"energy": "energy_price", "fee": "member_fee", "per_month": "monthly_fee",
-                 "surplus": "surplus_price", "vat_rate": "vat", "producer_rate": "producer_vat",
-                 "exempt_fee": "fee_exempt"}
-        terms = {names[name]: written(name, value) for name, value in s.terms.items()}
+        names.learn([])
+        terms_of = {"energy": "energy_price", "fee": "member_fee", "per_month": "monthly_fee",
+                    "surplus": "surplus_price", "vat_rate": "vat", "producer_rate": "producer_vat",
+                    "exempt_fee": "fee_exempt"}
+        terms = {terms_of[name]: written(name, value) for name, value in s.terms.items()}
         terms |= {"window_months": s.window_months, "carry_credit": json.dumps(s.carry_credit)}
         (self.manager.home / "au.yaml").write_text(f"name: {CONTRACT}\nterms:\n" + "".join(
             f"  {name}: {value}\n" for name, value in terms.items()))
@@ -95,6 +97,7 @@ class Office:
                          "--title=Au", "--grid=au.grid", f"--effective={s.start}",
                          f"--shares={s.shares}",
                          f"--seller={s.seller}")
+        self.town.council.run("contract", "deploy", f"{harness.ROOT}/contracts/holds.rules")
         self.town.council.run("proposal", "new", "contract", self.manager.home / "au.rules")
         self.town.council.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
         self.submit("set_first_number", side="used", first=s.first_number)
@@ -115,6 +118,7 @@ class Office:
         self.manager.do("community", "import", "members", CONTRACT, "members.csv", *options,
                         "--remove-missing")
         self.list_text = text
+        names.learn(self.records.rows("listed_as"))
         self.has_adjusted = True  # opening balances
 
     def tell_members(self):
@@ -224,13 +228,12 @@ class Office:
 
     def close(self, period):
         """Only a write-off with VAT stops a credit note. The rest is written off again later."""
-        [report] = self.manager.do("community", "close", CONTRACT, period,
-                                   codes=(0, 1) if +self.taxed_losses else (0,))
+        command = "community", "close", CONTRACT, period, *excuse_all(self.manager.run, CONTRACT)
+        [report] = self.manager.do(*command, codes=(0, 1) if +self.taxed_losses else (0,))
         if report["rejected"]:
-            for party, cents in (+self.taxed_losses).items():
-                self.take_back(party, cents, "Corrected")
-                self.written_off[party] -= cents
-            self.manager.do("community", "close", CONTRACT, period)
+            for party in +self.taxed_losses:
+                self.write_off(party, -self.written_off[party], f"Corrected {period}")
+            self.manager.do(*command)
 
     def close_periods(self, months):
         """Closes what is over and is new, has changed or contains one of `months`. Returns those
@@ -314,29 +317,19 @@ class Office:
         mistaken = self.payers.incident("wrong payer", self.today)
         self.clerk.import_files(self.bank.deliver(self.today), ledger_name(2) if mistaken else None)
 
-    def write_off(self, party, cents):
-        """She tries 20 % on the whole debt. If that is refused, she reclaims no VAT."""
-        args = {"who": ledger_name(party), "day": self.today, "kind": "write_off",
-                "amount": f"{euros(cents)} EUR", "reason": "Deceased", "vat_rate": "20 pct"}
-        tried = self.manager.run("submit", CONTRACT, "adjust", "--as", MANAGER, codes=(0, 1),
-                                 *(f"--arg={name}={value}" for name, value in args.items()))
-        if tried.returncode == 0:
-            self.taxed_losses[party] += cents
-            self.records.read_adjustments()
-            checks.reclaimed_vat_was_charged(self, party)
-        else:
-            checks.expect(self, "only its VAT stops a write-off",
-                          "the producers' part" in tried.stdout + tried.stderr, True, tried)
-            self.adjust(party, "write_off", cents, "Deceased", vat_rate="0 pct")
-            self.counts["write-offs refused for their VAT"] += 1
-
-    def take_back(self, party, cents, reason="Paid"):
-        taxed = min(cents, self.taxed_losses[party])
-        self.taxed_losses[party] -= taxed
-        for rate, part in (20, taxed), (0, cents - taxed):
-            if part:
-                self.adjust(party, "write_off", -part, f"{reason}, {rate} %",
-                            vat_rate=f"{rate} pct")
+    def write_off(self, party, cents, reason):
+        """A negative amount takes it back. The reason is new, so that no row is replaced."""
+        self.records.read_adjustments()
+        self.adjust(party, "write_off", cents, f"{reason}, {len(self.records.adjustments)}")
+        self.written_off[party] += cents
+        self.records.read_adjustments()
+        checks.reclaimed_vat_was_charged(self, party)
+        reclaimed = -sum(a.tax for a in self.records.adjustments
+                         if (a.party, a.kind) == (party, "write_off"))
+        checks.expect(self, "all VAT comes back with the write-offs",
+                      reclaimed, reclaimed * bool(self.written_off[party]), party)
+        self.taxed_losses[party] = reclaimed
+        self.counts["write-offs with VAT"] += cents > 0 and reclaimed > 0
 
     def chase_debts(self, books):
         """The debts of the dead are written off, less later credit; others get a reminder."""
@@ -346,11 +339,7 @@ class Office:
             if payers.has_died(self.world, party, self.today):
                 debt = account["closing_cents"] - account["being_collected_cents"]
                 if cents := max(debt, -self.written_off[party]):
-                    if cents > 0:
-                        self.write_off(party, cents)
-                    else:
-                        self.take_back(party, -cents)
-                    self.written_off[party] += cents
+                    self.write_off(party, cents, "Deceased" if cents > 0 else "Paid")
                     self.counts["write-offs"] += 1
             elif account["overdue_cents"] > 0 and party in (model.SUPPLIER, *facts.PAY_BY_TRANSFER):
                 self.payers.transfer(party, self.today + days(5), account["overdue_cents"],

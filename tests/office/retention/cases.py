@@ -7,6 +7,7 @@ from datetime import date
 
 import harness
 import play_bank
+from reading_gaps import excuse_all
 from retention.cast import (AUDITOR, CARE, CITY, DOCUMENTS, ENERGY, FIRST_YEAR, GRID, LIST_OWNERS,
                             MANAGER, MANDATES, OFFICE, PAYER, RECOVERY, REGISTERS, REVIEWER,
                             SECOND_REVIEWER, TAX, TREASURY, caseload_of, names, people_of)
@@ -220,7 +221,7 @@ class Office(Institutions):
         metered = readings(self.members, year, quarter_hours)
         for first in range(0, quarter_hours, 16):
             self.send(GRID, ENERGY, metered[first:first + 16])
-        manager.run("community", "close", ENERGY, f"{year}-02")
+        manager.run("community", "close", ENERGY, f"{year}-02", *excuse_all(manager.run, ENERGY))
         self.write(ENERGY, "invoice", "write", ENERGY, f"{year}-02")
         self.write(ENERGY, "letter", "write", "statement", ENERGY)
         wallets = {account["account"]: account["amount"]

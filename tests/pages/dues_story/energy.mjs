@@ -2,6 +2,7 @@
 import { addDays, addMonths, weekdayFrom } from "./calendar.mjs";
 import { euros, Office } from "./office.mjs";
 import { orderAfter } from "./stale_preview.mjs";
+import { excusing } from "../reading_gaps.mjs";
 
 const BUYS_CENTS = 18; // for a kWh, with VAT
 const SELLS_CENTS = 10;
@@ -102,7 +103,8 @@ export class Energy extends Office {
     }));
     const options = [`--as=${this.clerk}`, "--points", this.list, "--plausible"];
     await this.run("community", "import", "readings", contract, this.csv(rows), ...options);
-    await this.run("community", "close", contract, month.slice(0, 7));
+    const excuses = excusing(this.accounts.map(({ party }) => party));
+    await this.run("community", "close", contract, month.slice(0, 7), ...excuses);
     const paths = await this.written("invoice", "write", contract, month.slice(0, 7));
     this.months.set(month, used);
 

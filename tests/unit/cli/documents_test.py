@@ -151,7 +151,7 @@ class Invoices(Documents):
     @classmethod
     def setUpClass(cls):
         cls.done = bill(INVOICES + PAYMENTS, "--out", "out", "--xml", "xml", "--mail", "mail",
-                        "--pdf", "all.pdf", "--strict", "--account", "sales=4000")
+                        "--pdf", "all.pdf", "--account", "sales=4000")
 
     def test_debit_is_announced_for_a_business_day(self):
         [page] = pages(file_of(1))
@@ -186,7 +186,7 @@ class Invoices(Documents):
 
     def test_address_in_one_cell(self):
         bob = person("bob", "Bob", street="1 rue Haute 12250 Roquefort", postcode="", city="")
-        self.assertEqual(bill(INVOICES[1:2], "--strict", people=[OFFICE, bob]).stderr, "")
+        self.assertEqual(bill(INVOICES[1:2], people=[OFFICE, bob]).stderr, "")
 
     def test_other_settlements(self):
         self.has(pages(file_of(3))[0], "Avoir G-2026-3", "G-2026-0", "0,15 € est reporté")
@@ -313,6 +313,12 @@ class Invoices(Documents):
         self.assertEqual(read_list("draft.csv"), [])
         self.has(bill([draft], "--mail", "none", code=1).stderr, "drafts cannot be sent")
 
+    def test_an_unlawful_invoice_is_left_out(self):
+        people = [OFFICE, PEOPLE[1] | dict(city=""), PEOPLE[2]]
+        done = bill(INVOICES[:2], "--out", "some", people=people, code=1)
+        self.has(done.stderr, "ann: left out", "address")
+        self.assertEqual(list(Path("some").glob("*.pdf")), [file_of(2, folder="some")])
+
     def test_refusals(self):
         for change, problem in [(dict(vat=""), "seller's VAT number"), (dict(note=""), "no VAT"),
                                 (dict(iban=IBAN[:-1] + "2"), "IBAN"), (dict(city=""), "address"),
@@ -369,7 +375,7 @@ class FrenchInvoices(Documents):
 
     @classmethod
     def setUpClass(cls):
-        cls.done = bill(cls.INVOICES, "--out", "fr", "--xml", "fr", "--strict", people=cls.PEOPLE)
+        cls.done = bill(cls.INVOICES, "--out", "fr", "--xml", "fr", people=cls.PEOPLE)
 
     def field(self, number, path):
         return values(number, path, "fr")
@@ -461,19 +467,20 @@ class FrenchInvoices(Documents):
             self.has(said[where], remedy)
         self.assertEqual(self.notes(1, "gaps")["BAR"], "OUTOFSCOPE")
 
-    def test_strict_refuses_a_rounded_number(self):
-        done = bill([invoice(1, "rounded", 40, charge(200))], "--xml", "refused", "--strict",
+    def test_refuses_a_rounded_number(self):
+        done = bill([invoice(1, "rounded", 40, charge(200))], "--xml", "refused",
                     people=self.PEOPLE, code=1)
         self.has(done.stderr, "spreadsheet", "nothing is written")
 
-    def test_strict_writes_what_only_a_platform_would_reject(self):
-        done = bill([invoice(1, "offline", 40, charge(200))], "--xml", "posted", "--strict",
+    def test_writes_what_only_a_platform_would_reject(self):
+        done = bill([invoice(1, "offline", 40, charge(200))], "--xml", "posted",
                     people=self.PEOPLE)
         self.has(done.stderr, "column 'email'")
 
     def test_a_rounded_number_is_not_printed(self):
-        bill([invoice(1, "rounded", 40, charge(200))], "--out", "lost", people=self.PEOPLE)
-        self.assertNotIn("E+13", " ".join(pages(file_of(1, folder="lost"))))
+        bill([invoice(1, "rounded", 40, charge(200), draft=True)], "--pdf", "lost.pdf",
+             people=self.PEOPLE)
+        self.assertNotIn("E+13", " ".join(pages("lost.pdf")))
 
 
 class Invitations(Documents):

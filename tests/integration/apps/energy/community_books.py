@@ -87,8 +87,8 @@ def tiny_price(c):
     typo = c.home / "typo.csv"
     typo.write_text(c.list.read_text("utf-8").replace(";0,105;", ";0,00105;"), "utf-8")
     said = c.run("community", "import", "members", c.contract, typo, "--dry-run",
-                 code=(0, 1, 2)).stderr
-    check("less than a cent" in said, "a producer's price in the wrong unit is pointed out")
+                 code=2).stderr
+    check("less than a cent" in said, "a producer's price in the wrong unit is refused")
 
 
 def adjustments(c):
@@ -101,8 +101,8 @@ def adjustments(c):
         c.submit("adjust", who=c.party(who), day=when, kind=kind, amount=f"{amount:.2f} EUR",
                  reason=reason, may_owe="true")
     year = books(c, "2023")
-    equal(vat(year), {("sales", "20"): (-1000, -200), ("purchases", "13"): (1000, 130)},
-          "a write-off and a late purchase count for VAT; balances and donations do not")
+    equal(vat(year), {("purchases", "13"): (1000, 130)},
+          "a late purchase counts for VAT; balances, their write-offs and donations do not")
     equal([(p["opening_cents"], p["closing_cents"], p["overdue_cents"]) for p in year["parties"]
            if p["party"] == c.party(5)], [(10000, 5800, 5800)], "open amounts at both ends")
 
@@ -343,10 +343,11 @@ def credit_note_after_write_off(c):
 
     def write_off(amount):
         c.submit("adjust", who=c.party(5), day=datetime.date.today(), kind="write_off",
-                 amount=f"{amount} EUR", reason="Insolvent", vat_rate="20 pct")
+                 amount=f"{amount} EUR", reason="Insolvent")
 
     def close(code=0):
-        done = c.run("community", "close", c.contract, "2022-Q4", "--json", code=code)
+        done = c.run("community", "close", c.contract, "2022-Q4", "--json", *c.excuses(),
+                     code=code)
         return json.loads(done.stdout), done.stderr
 
     charge(5, 1000)
@@ -358,7 +359,7 @@ def credit_note_after_write_off(c):
     check(report["rejected"] == 1 and "take that write-off back" in said,
           "a credit note does not reclaim the VAT of a write-off again")
     equal((report["documents"], report["invoiced_cents"]), (1, 1200), "only what is issued counts")
-    write_off(-12)  # in place of 1080, and takes back that of March too
+    write_off(0)
     report, _ = close()
     equal((report["documents"], report["invoiced_cents"]), (1, -120000),
           "the others were billed, and she is once it is taken back")

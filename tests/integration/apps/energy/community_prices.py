@@ -143,7 +143,7 @@ def calendar(c):
     done = c.prices(CALENDAR, "--from=2022-10", "--through=2022-11", code=1)
     check("2 of 5 days settled" in done.stdout, "the import settles the days that have prices")
     check("2022-10-01..2022-10-28, 2022-10-30..2022-10-31\n" in c.run(
-        "community", "close", c.contract, "2022-10", "--dry-run").stderr,
+        "community", "close", c.contract, "2022-10", "--dry-run", code=1).stderr,
         "the days without readings are listed as ranges")
     equal(c.billed("2022-10", 1), [("off-peak", "0.99 EUR"), ("peak", "1.05 EUR")],
           "a quarter-hour has the band of its start")

@@ -10,6 +10,7 @@ import releases
 from day_community import CONSUMERS, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated, starts
 from day_import_checks import HALVES, only, steady
 from harness import check, equal
+from reading_gaps import excuse_all
 
 RELEASE_0_6 = "3bda9511"
 RELEASED = f"{harness.ROOT}/contracts/released/{{}}/community.rules"
@@ -38,7 +39,7 @@ def issued(c, table):
 
 def close(c, day):
     return c.bench.json("community", "close", c.name, f"{day:%Y-%m}",
-                        profile=c.profiles[ORGANISER])
+                        *excuse_all(c.bench.run, c.name), profile=c.profiles[ORGANISER])
 
 
 def finish_june(c):

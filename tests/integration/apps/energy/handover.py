@@ -62,7 +62,8 @@ class Community:
 
     def bill(self, party: str, first: datetime.date, kwh: int) -> None:
         self.meter(party, first, kwh)
-        self.run(party, "community", "close", self.name, f"{first:%Y-%m}")
+        self.run(party, "community", "close", self.name, f"{first:%Y-%m}",
+                 f"--excuse={self.roof}", f"--excuse={self.home}")
 
     def reads(self, party: str) -> bool:
         return self.roof in self.run(party, "row", "list", self.name, "point",

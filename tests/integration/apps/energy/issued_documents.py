@@ -30,18 +30,21 @@ LOGO, ADDRESS = f"{harness.ROOT}/apps/city/demo/logo.svg", "1 place de la Mairie
 
 def closing(c: Office) -> None:
     c.write(NOVEMBER, "--draft")
-    done = c.run("community", "close", c.contract, OCTOBER, "--json")
-    incomplete = json.loads(done.stdout)["incomplete"]
-    check(c.party(1) in incomplete and c.member not in incomplete
-          and "2022-10 is incomplete" in done.stderr, "closing names who lacks readings")
+    done = c.run("community", "close", c.contract, OCTOBER, "--json", f"--excuse={c.party(1)}",
+                 code=1)
+    report = json.loads(done.stdout)
+    check(c.party(3) in report["incomplete"] and c.member not in report["incomplete"]
+          and "--excuse" in done.stderr, "closing names who lacks readings")
+    equal(report["left_out"], [c.party(n) for n in (1, 3, 5)], "and whose amounts they change")
+    c.close(OCTOBER)
     c.close(NOVEMBER)
     c.close(DECEMBER)
     c.bills(NOVEMBER, "--xlsx", c.home / "table.xlsx")
     c.edit("Huber 4;Feldweg 1", "Huber 4;")
-    c.write(NOVEMBER)
-    check(not c.issued.exists(), "drafts, tables and incomplete invoices are not archived")
+    check(not c.write(NOVEMBER, code=1), "an invoice without an address is not written")
+    check(not c.issued.exists(), "nor is it archived, and neither are drafts and tables")
     c.edit()
-    c.write(NOVEMBER, "--directory", c.list / "folder")
+    c.write(NOVEMBER, "--directory", c.list / "folder", code=1)
     check("directory store" in c.messages, "without a stored list, the names are missing")
 
 
@@ -68,7 +71,7 @@ def amounts(c: Office) -> None:
 
 
 def reprints(c: Office) -> Files:
-    both = ("--strict", "--xml", c.home / "out")
+    both = ("--xml", c.home / "out")
     sent = c.write(NOVEMBER, *both, "--lang=de")
     c.debits, = c.export("collect")["batches"]
     for change in ("", ""), (ACCOUNT, OTHER_ACCOUNT), (r"\n4;.*", ""), ("Huber 4", "Gruber"):
@@ -390,7 +393,7 @@ def early_debit(c: Office) -> None:
 def waiting_account(c: Office) -> None:
     c.edit(ACCOUNT, OTHER_ACCOUNT)
     c.member = c.party(3)
-    check(not c.write(DECEMBER, "--strict", code=1) and "waiting or disputed" in c.messages,
+    check(not c.write(DECEMBER, code=1) and "waiting or disputed" in c.messages,
           "no invoice is issued while the issuer's changed account waits")
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
           "--arg=ref=advance", "--arg=amount=9000 EUR", "--arg=booked=2023-02-01")
@@ -431,7 +434,7 @@ def separate_folders(first: Office, second: Office) -> None:
     before = files(folder)
     check(not stored(second), "the second ledger does not read the first one's list")
     said = second.run("directory", "store", second.contract, second.list).stderr
-    sent = second.write(NOVEMBER, "--strict", "--lang=en")
+    sent = second.write(NOVEMBER, "--lang=en")
     check("Reissued" not in text_of(only_pdf(sent)), "its invoice of that number is an original")
     check(only_pdf(sent) in files(own).values(), "and is archived in a folder of its own")
     check(str(own.relative_to(first.home)) in said, "which the first command names")

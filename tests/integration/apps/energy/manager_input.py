@@ -9,6 +9,7 @@ import harness
 import meter_files
 import play_bank
 from harness import check, equal
+from reading_gaps import excuse_all
 
 OFFICE, HILL, MILL = "hill.office", "solar.hill", "solar.mill"
 MEMBERS = "meter;price\nida.berg;\nhill.c02;\nhill.p01;0.12 EUR/kWh\n"
@@ -136,7 +137,7 @@ def allocation(town):
 
 def bank_files(town):
     town.readings("Start;mill.c01;mill.c02;mill.p01", contract=MILL)
-    town.run("community", "close", MILL, f"{town.month:%Y-%m}")
+    town.run("community", "close", MILL, f"{town.month:%Y-%m}", *excuse_all(town.run, MILL))
     people = town.write("people.csv", (
         "Mitglied;Vorname;Name;Straße;Nr.;Ort;Land;IBAN;Mandat;Mandatsdatum;Gläubiger-ID\n"
         f"{OFFICE};;Hill eG;Markt;1;Au;DE;{play_bank.iban('FR', 1)};;;DE98ZZZ09999999999\n"

@@ -27,6 +27,7 @@ def date(day: int) -> str:
 class Office(Seller):
     def __init__(self, bench: Any, name: str, *options: str, deploy: bool = True) -> None:
         super().__init__(bench, name, {})
+        self.by_operator = "--shares=operator" in options
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{name}.yaml").write_text(
             f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
@@ -215,9 +216,9 @@ def provisional_readings(c: Office) -> None:
     equal(found(), [], f"{c.name}: a mark on a recorded value corrects nothing")
     c.read(PLAIN, provisional=2, more_wh=1)
     equal(found(), [(c.party(2), 1, date(12))], "closing names provisional readings")
-    said = c.run("community", "close", c.contract, "2023-01", "--strict", code=1).stderr
+    said = c.run("community", "close", c.contract, "2023-01", code=1).stderr
     check(re.search(rf"{c.party(2)},.*provisional readings on 1 day, {date(12)}", said)
-          and not c.lines("row", "list", c.contract, "document"), "--strict issues nothing")
+          and not c.lines("row", "list", c.contract, "document"), "nothing is issued")
     [bill] = c.lines("invoice", "write", c.contract, "2023-01", "--draft", "--member", c.party(2))
     check("substitutes" in [notice["code"] for notice in bill["notices"]], "so does a draft")
     c.read(PLAIN, provisional=2)
@@ -226,17 +227,35 @@ def provisional_readings(c: Office) -> None:
     equal(found(), [], "an equal final value clears the mark")
 
 
+def uncertain_amounts(c: Office) -> None:
+    """Member 2 lacks readings, and the meters of the others are excused."""
+    c.state(PLAIN, "--remove-missing")
+    c.read(PLAIN)
+    first, second, producer = (c.party(row[0]) for row in PLAIN)
+    for only in (), ("--member", first):
+        [report] = c.lines("community", "close", c.contract, "2023-01", "--dry-run", *only,
+                           f"--excuse={first}", f"--excuse={producer}",
+                           code=0 if only and c.by_operator else 1)
+        uncertain = [first] * (not c.by_operator) + [second, producer] * (not only)
+        equal((report["left_out"], report["documents"]), (uncertain, int(c.by_operator)),
+              f"{c.name}: a missing reading changes a neighbour's share only if the ledger divides")
+    check("no such meter" in c.run("community", "close", c.contract, "2023-01", "--excuse=typo",
+                                   code=2).stderr, "an excuse names a meter")
+
+
 def own_days(c: Office) -> None:
     """A new tenant takes over a meter, and another meter is replaced."""
     rows = [(1, 1, 0, 13), (1, 3, 14, 0), (2, 2, 0, 14), (3, 2, 15, 0), PLAIN[2]]
     c.state(rows, "--remove-missing")
     c.read(rows)
+    said = c.run("community", "close", c.contract, "2023-01", "--dry-run", code=1).stderr
     gaps = [(one["days"], one["last"]) for one in c.close("2023-01")["readings"]
             if one["party"] == c.party(2)]
     equal(gaps, [(14, date(14))], "gaps end with the membership")
-    said = c.run("community", "close", c.contract, "2023-01", "--dry-run").stderr
     check(re.search(rf"{c.party(2)},.*on 14 days, 2023-01-01\.\.{date(14)}\n", said),
           "consecutive days are one range")
+    equal(c.run("community", "close", c.contract, "2023-01").stderr, "",
+          "a period that is billed needs no excuse again")
     people = c.home / "people.csv"
     address = "Feldweg 1;4020;Linz;AT;ATU12345675"
     people.write_text(
@@ -248,7 +267,7 @@ def own_days(c: Office) -> None:
     def written(member: int) -> dict[str, bytes]:
         out = c.home / f"bill{member}"
         c.run("invoice", "write", c.contract, "2023-01", "--member", c.party(member),
-              "--lang=de", "--strict", "--out", out, "--xml", out)
+              "--lang=de", "--out", out, "--xml", out)
         return {path.suffix: path.read_bytes() for path in out.glob(f"*{c.party(member)}*")}
 
     sent = written(2)
@@ -433,9 +452,10 @@ def doubtful_cells(c: Office) -> None:
             ("12;0;art. 293 B;;;", 2, ["12.00000 EUR/kWh", "allow 0.50000 EUR/kWh"]),
             ("0.1;10;;;2023-02-15;", 2, ["the next in 'Tax since'"]),
             ("0.2;0;art. 293 B;2023-02-15;;", 2, ["the next in 'Price since'"]),
-            ("0.1;0.2;art. 293 B;2023-02-01;;", 0,
-             ["does not date a tax", "below 1 percent", "but VAT is charged", "needs a VAT number",
-              "0 would be admitted", "1 would change"]),
+            ("0.1;0.2;art. 293 B;;;", 2, ["below 1 percent", "but VAT is charged"]),
+            ("0.1;20;;2023-02-01;;", 0,
+             ["does not date a tax", "needs a VAT number", "0 would be admitted",
+              "1 would change"]),
             ("0.1;0;;;;2,19901E+13", 0, ["must give the reason", "spreadsheet has rounded"])]:
         c.list.write_text("Member number;Name;Meter;Price;VAT rate;VAT exemption;Price since;"
                           f"Tax since;Register\n8;Ida;AT0008;{cells}\n", "utf-8")
@@ -525,8 +545,12 @@ def schedules(c: Office) -> None:
 def follow_guide(c: Office) -> None:
     path = c.home / "january.csv"
     path.write_text("start;AT0001 (Wh);AT0002 (Wh);AT0009 (Wh)\n" + "".join(
-        f"{date(day)}T12:{minute}:00+01:00;1000;2000;9000\n"
-        for day in DAYS for minute in (15, 30)))
+        f"2023-01-{day:02}T{slot // 4:02}:{slot % 4 * 15:02}:00+01:00;"
+        + ("1000;2000;9000" if day in DAYS and slot in (49, 50) else "0;0;0") + "\n"
+        for day in range(1, 32) for slot in range(96)))
+    c.state(PLAIN, "--remove-missing")
+    c.run("community", "import", "readings", c.contract, path, "--points", c.list,
+          "--as", c.manager)
     c.close("2023-01")
     guide.run(c.bench, "how-to/use/correct-a-mistake.md",
               setup=f"cd {shlex.quote(str(c.home))}; export CONCORDAT_PROFILE=$PWD/profile.json")
@@ -542,6 +566,8 @@ def main(bench: Any, _args: Any) -> None:
         c.follows(PLAIN, "the first import")
         columns(c)
         random_lists(c)
+    uncertain_amounts(hill)
+    uncertain_amounts(dale)
     meters(hill)
     meters(dale)
     provisional_readings(hill)

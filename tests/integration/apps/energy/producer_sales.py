@@ -12,6 +12,7 @@ import harness
 import play_bank
 from harness import check, equal
 from managed_community import Community, meter_id
+from reading_gaps import excuse_all
 
 OCTOBER, NOVEMBER = "2022-10-01", "2022-11-01"
 LONG_DAY = "2022-10-30"  # it has 100 quarter-hours
@@ -82,8 +83,9 @@ class Lyon(Community):
         self.submit("metering_day", day=day, no=self.events[day], made=curves([P, Q]),
                     used=curves([SCHOOL]))
 
-    def close(self, period, *more):
-        return self.lines("community", "close", self.contract, period, *more)[0]
+    def close(self, period, *more, code=0):
+        return self.lines("community", "close", self.contract, period, *more,
+                          *excuse_all(self.run, self.contract), code=code)[0]
 
     def bills(self, period, *more, code=0):
         return {bill["party"]: bill for bill in self.lines(
@@ -91,7 +93,7 @@ class Lyon(Community):
             code=code)}
 
     def write(self, period):
-        return self.bills(period, "--strict", "--out", self.home / "bills")
+        return self.bills(period, "--out", self.home / "bills")
 
     def text(self, document):
         page = (self.home / "bills" / f"{document['file']}.html").read_text("utf-8")
@@ -115,7 +117,7 @@ def closing(c):
 
 
 def documents(c):
-    bills = c.bills("2022-10", "--strict", "--out", c.home / "bills", "--mail", c.home / "mail",
+    bills = c.bills("2022-10", "--out", c.home / "bills", "--mail", c.home / "mail",
                     "--xml", c.home / "xml")
     of_p, of_q, fee = bought = bills[SCHOOL]["bought"]
     equal([(d["seller"], d["gross_cents"]) for d in bought], [(P, 5759), (Q, 1100), (None, 240)],
@@ -243,6 +245,9 @@ def correction(c, bought):
 def prices_by_time(c):
     """The first 48 quarter-hours have one price, and the others two."""
     day = "2022-11-15"
+    c.list.write_text(c.list.read_text("utf-8").replace(
+        "m2@example.org;;", "m2@example.org;ATU13585627;"), "utf-8")  # she is liable for VAT now
+    c.store()
     prices = ["0.09000 EUR/kWh"] * 48 + ["0.15000 EUR/kWh"] * 47 + ["0.16000 EUR/kWh"]
     c.submit("set_schedule", name="hours", period=NOVEMBER, bands='["Night", "Day"]',
              days=json.dumps([{"day": day, "prices": prices, "bands": [0] * 48 + [1] * 48}]))
@@ -256,7 +261,7 @@ def prices_by_time(c):
     equal(amounts(c.bills("2022-11")[SCHOOL]["bought"], "payable_cents"), [0],
           "an interrupted closing requests nothing")
     said = c.run("invoice", "write", c.contract, "2022-11", "--member", SCHOOL,
-                 "--out", c.home / "part").stderr
+                 "--out", c.home / "part", code=1).stderr
     check("billed only in part" in said and "not billed yet" not in said
           and "missing details" not in said, "and that is given as the cause")
     c.close("2022-11")
@@ -305,13 +310,13 @@ def erased_buyer(c):
           "erasing her warns of her final invoice and of corrections: " + said)
     c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
     c.run("community", "settle", c.contract)
-    equal(c.close("2022-11", "--dry-run")["erased"], [SCHOOL], "a correction's preview lists her")
-    # November lacks readings, which would stop --strict by itself.
+    equal(c.close("2022-11", "--dry-run", code=1)["erased"], [SCHOOL],
+          "a correction's preview lists her")
     c.submit("charge", who=SCHOOL, period="2023-01-01", text="Fee", amount="10 EUR")
     before = c.lines("row", "list", c.contract, "document")
-    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict",
+    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL,
                  code=1).stderr
-    check("--readmit" in said and "names are missing" in said, "closing names the remedy: " + said)
+    check("--readmit" in said and "not billed" in said, "closing names the remedy: " + said)
     equal(c.lines("row", "list", c.contract, "document"), before, "and numbers nothing")
     rows = c.list.read_text("utf-8").splitlines(keepends=True)
     c.run("directory", "store", c.contract, c.list, "--readmit")
@@ -319,11 +324,11 @@ def erased_buyer(c):
     shorter = c.home / "shorter.csv"
     shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
     check("1 removed" in c.run("directory", "store", c.contract, shorter).stdout, "her row goes")
-    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict").stderr
+    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL).stderr
     check("without a name" in said and "before you run `concordat invoice write`" in said,
           "a missing row gets the warning, with a remedy that is still possible: " + said)
     check(c.lines("row", "list", c.contract, "document") != before,
-          "but --strict bills her, as in release 0.4")
+          "but she is billed")
 
 
 def only_sums(c):

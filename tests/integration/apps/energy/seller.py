@@ -32,7 +32,7 @@ def by_quarter(bench, readings):
     c.set_up("ledger")
     check("--shares operator" in c.load(readings).stderr, "a different allocation is reported")
     c.close("2022-Q4")
-    bills = c.bills("2022-Q4", "--strict", "--out", c.home / "bills")
+    bills = c.bills("2022-Q4", "--out", c.home / "bills")
     c.debits, = c.export("collect")["batches"]
     check(c.commands == 7, "the manager ran seven commands")
     c.compare(bills, [(10, 11, 12)], "a quarter from the ledger's shares")
@@ -45,11 +45,12 @@ def by_quarter(bench, readings):
           [(o["who"], Decimal(o["amount"][:-4]) * 100) for o in c.debits["orders"]],
           "each direct debit is announced on one document")
     c.correct()
-    c.bills("2022-Q4", "--strict", code=1)
+    check("close the period again" in c.run("invoice", "write", c.contract, "2022-Q4").stderr,
+          "the manager is told to close it again")
     check("corrected" in codes(c.bills("2022-11")[c.party(1)]), "the quarter is out of date")
     c.run("community", "close", c.contract, "2022-11", code=1)
     c.close("2022-Q4")
-    bills = c.bills("2022-Q4", "--strict")
+    bills = c.bills("2022-Q4")
     c.compare(bills, [(10, 11, 12)], "after a correction")
     first, note = bills[c.party(1)]["bought"]
     check(first == invoice and (note["kind"], note["cites"]) == ("credit_note", first["number"]),
@@ -67,7 +68,7 @@ def by_month(bench, readings):
     c.close("2022-10", "--member", c.party(3))
     for month in 10, 11, 12:
         c.close(f"2022-{month}")
-    bills = c.bills("2022-Q4", "--strict")
+    bills = c.bills("2022-Q4")
     c.compare(bills, [(10,), (11,), (12,)], "three months, one of them closed in two runs")
     billed = collections.Counter()
     for line in (line for bill in bills.values() for d in bill["bought"] for line in d["lines"]):
@@ -81,7 +82,7 @@ def by_month(bench, readings):
     c.correct()
     equal([c.close("2022-11")["documents"] > 0 for _ in range(2)], [True, False],
           "closing again issues the notes once")
-    bills = c.bills("2022", "--strict")
+    bills = c.bills("2022")
     c.compare(bills, [(10,), (11,), (12,)], "after a correction")
     series = collections.defaultdict(list)
     for d in documents(bills):

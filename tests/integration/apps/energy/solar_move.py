@@ -12,6 +12,7 @@ from contract_versions import deploy, month, write
 from harness import check, equal
 from invoice_office import text_of
 from managed_community import Community, meter_id
+from reading_gaps import excuse_all
 
 RELEASE_0_6 = "3bda9511"
 OWN = play_bank.iban("FR", 99)
@@ -202,6 +203,9 @@ def move(c):
     [found] = c.lines("directory", "list-documents", c.old, f"{c.old}.m1", "--out", out)
     check(any("12.00" in text_of(path.read_bytes()) for path in out.iterdir())
           and len(found["documents"]) >= 2, "her archived invoices stay readable")
+    c.bench.run("contract", "resume", c.old, "--grace=0")
+    said = c.run("bank", "export", c.old, f"--due={c.day}", code=1).stderr
+    check(f"have moved to {c.new}" in said, "nor does it collect after it is resumed: " + said)
 
 
 def life_in_community(c, old_debits):
@@ -217,7 +221,7 @@ def life_in_community(c, old_debits):
     equal(c.debts(c.new)["m4"], 9600, "a later return is booked in the community")
     equal(c.debts(c.new)["m3"], 3600, "and so is a transfer that quotes an old invoice")
     c.read(c.run, c.new, MONTHS[2])
-    c.run("community", "close", c.new, f"{MONTHS[2]:%Y-%m}")
+    c.run("community", "close", c.new, f"{MONTHS[2]:%Y-%m}", *excuse_all(c.run, c.new))
     debits, done = c.order(c.run, c.new, "collect")
     equal({n: p.mandate for n, p in debits.items()}, {PUNCTUAL: "M-1", LATE_RETURN: "M-4"},
           "the mandates carry over")

@@ -242,9 +242,10 @@ class Pairs(Files):
             ("8", "community.m3", "2027-05-01", "the meter's price")])
 
     def test_tiny_price(self):
-        for row, warns in ("0,12;;", True), ("12;;", False), ("0;;", False), (";spot;0,12", False):
+        for row, tiny in ("0,12;;", True), ("12;;", False), ("0;;", False), (";spot;0,12", False):
             done = run([f"Erzeuger;Käufer;Preis (ct/kWh);Tarif;Aufschlag (ct/kWh)\n8;2;{row}\n"])
-            self.assertEqual((done.returncode, "less than a cent" in done.stderr), (0, warns), row)
+            self.assertEqual((done.returncode != 0, "less than a cent" in done.stderr),
+                             (tiny, tiny), row)
 
     def test_errors(self):
         for row, words in (("8;1;0.1;spot", "both a price and a schedule"),
