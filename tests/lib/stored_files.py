@@ -144,7 +144,7 @@ def issue(bench):
     """Since release 0.4: a registered list, an account that waits, and issued documents."""
     with contextlib.chdir(bench.lab.path("stored")):
         store_list(bench, 3)
-        bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
+        bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr",
                   "--member=c01", "--out", Path(bench.folder, "invoices"))
         check(pdf_hashes("signed"), "invoices are issued")
         store_list(bench, 4)

@@ -4,7 +4,7 @@
 
 #include "apps/energy/billing/seller.h"
 
-/* Appends an object {party, meter, issue, days, first, last, ranges, excused} for each meter and issue. */
+/* Appends {party, meter, issue, days, first, last, ranges, excused} for each meter and issue. */
 void reading_issues_append(const struct seller_member *member, json_t *all);
 
 /* Reports a line for each of those objects; for an excused meter, as a note. */
