@@ -234,7 +234,12 @@ void brake_review_warn(struct session *s, struct bytes action, struct bytes args
     json_auto_t *review = brake_review_json(s, action, args);
     const size_t count = make_lines(review, &(struct reader){RULES_ENGLISH, &s->arena}, lines);
     for (size_t i = 0; i < count; i++) {
-        report_warning("%s", lines[i]);
+        /* Only the lines after a resume's first tell of a risk. They begin with a label. */
+        if (i > 0 && json_object_get(review, "resume") != NULL) {
+            report_warning("%s", strchr(lines[i], ' ') + 1);
+        } else {
+            report_note("%s", lines[i]);
+        }
     }
 }
 
