@@ -100,7 +100,8 @@ export function Reason({ cause, why, payable, return_code = "" }: Obstacle) {
   return (
     <span>
       {t(word, { reason: reasonOf(return_code || undefined) })}{" "}
-      {payable && t(cause === "later" ? "bank.announced" : "bank.payable", { day: format.day(payable) })}
+      {payable &&
+        t(cause === "later" ? "bank.announced" : "bank.payable", { day: format.day(payable) })}
     </span>
   );
 }
