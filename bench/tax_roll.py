@@ -109,7 +109,9 @@ class Office:
         settings, source = self.folder / "tax.yaml", self.folder / "tax.rules"
         settings.write_text(json.dumps({
             "name": CONTRACT, "effective": str(self.new_year), "zone": ZONE,
-            "parties": dict.fromkeys(("office", "council", "collector", "bank"), OFFICE)}))
+            "parties": dict.fromkeys(("office", "council", "collector", "bank"), OFFICE)
+            | {"controller": "audit.dam"},
+            "terms": {"reminder_fee": "8 EUR", "penalty": "10 pct"}}))
         self.run("contract", "new", "tax", "--settings", settings, "--out", source)
         self.bench.run("contract", "deploy", str(source))
         self.run("submit", CONTRACT, "set_rate", "--as", OFFICE, "--arg=kind=land",

@@ -167,7 +167,7 @@ class Story:
         rendered = self.folder / f"{source.stem}.rules"
         original = ROOT / "contracts" / f"{template}.rules"
         reads_holds = self.has_holds and "//+holds " in original.read_text(encoding="utf-8")
-        self.run("contract", "new", original, "--settings", source, "--out", rendered, "--strict",
+        self.run("contract", "new", original, "--settings", source, "--out", rendered,
                  *(["--uses=registry.holds"] if reads_holds else []))
         self.run("contract", "deploy", rendered)
         if (roles := self.folder / f"{source.stem}-holds.rules").exists():

@@ -43,7 +43,6 @@ static const struct option OPTIONS[] = {
     {"dir", "DIR", "output directory; default: NAME", false},
     {"passphrase", NULL, "encrypt the key; prompts twice unless --passphrase-file is set", false},
     {"no-key", NULL, "create no key and no profile, as the manager has them", false},
-    STRICT_OPTION,
     {NULL, NULL, NULL, false},
 };
 
@@ -425,19 +424,18 @@ static void report(struct setup *s)
     struct arena *a = &s->input.arena;
     const struct template_settings *settings = &s->built.output.settings;
     const bool has_key = !given_has(s->given, "no-key");
-    json_auto_t *warnings = template_report_warnings(&s->input, &s->built);
+    json_auto_t *warnings = template_report(&s->input, &s->built);
     const char *example = template_example_text(&s->input, &s->built);
     if (s->given->json) {
         show_json_line(json_pack(
-            "{ss ss so so so so so? so? so sO so so}", "contract", s->built.output.source.name,
+            "{ss ss so so so so so? so? so sO so}", "contract", s->built.output.source.name,
             "manager", s->manager, "settings_file", path_json(s, s->name, "yaml"), "file",
             path_json(s, s->name, "rules"), "policy_file", path_json(s, s->name, "access"),
             "list_file", path_json(s, "members", "csv"), "profile",
             has_key ? path_json(s, "profile", "json") : NULL, "public_key",
             has_key ? path_json(s, s->manager, "key.pub") : NULL, "settings",
             provenance_settings_json(settings, a), "warnings", warnings, "example",
-            show_text(bytes_text(example)), "violations",
-            provenance_violations_json(s->built.violations)));
+            show_text(bytes_text(example))));
     } else {
         printf("%s\nSettings, saved in %s:\n", example, path_of(s, s->name, "yaml"));
         for (size_t i = 0; i < settings->count; i++) {
@@ -505,7 +503,7 @@ static int run(const struct given *g)
     e = failed(e) ? e : choose_seller(&s, settings != NULL);
     e = failed(e) ? e : check_settings(&s);
     e = failed(e) ? e : resolve_and_build(&s);
-    e = failed(e) ? e : template_check_strict(g, &s.input.from, &s.built, &s.why);
+    e = failed(e) ? e : template_check_values(&s.input.from, &s.built, &s.why);
     e = failed(e) ? e : write_files(&s);
     if (!failed(e)) {
         report(&s);

@@ -5,6 +5,7 @@
 #include "cli/common/command.h"
 #include "cli/common/contract_paths.h"
 #include "cli/template/header.h"
+#include "cli/template/template.h"
 #include "crypto/sha256.h"
 #include "rules/model/compile.h"
 
@@ -88,12 +89,23 @@ static void check_all(const struct generated *g)
     }
 }
 
+/* An earlier release's file is meant to have that release's modules. */
+static bool is_released(struct bytes text)
+{
+    for (size_t i = TEMPLATES_CURRENT; i < TEMPLATES_COUNT; i++) {
+        if (bytes_equal(text, TEMPLATES[i].text) || bytes_equal(text, TEMPLATES[i].policy)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void generated_warn(struct source_file file, enum source_kind kind)
 {
     struct arena a;
     struct generated g = {.file = file, .kind = kind, .arena = &a};
     arena_init(&a, EXPAND_ARENA_MAX);
-    if (read_origin(&g)) {
+    if (!is_released(file.text) && read_origin(&g)) {
         check_all(&g);
     }
     arena_done(&a);

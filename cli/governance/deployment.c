@@ -11,6 +11,8 @@
 #include "cli/governance/contract_fit.h"
 #include "cli/governance/kept_policy.h"
 #include "cli/governance/predecessors.h"
+#include "cli/governance/proposals.h"
+#include "cli/governance/read_widening.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "cli/template/provenance.h"
@@ -78,8 +80,8 @@ static err load_owner(struct session *s, const char *name, const struct predeces
     return err_ok();
 }
 
-/* A policy must not change the order of deployment. So a missing owner is only a warning, as is a
- * mismatch unless the user has named the policy. */
+/* A policy must not change the order of deployment. So a missing owner is only a note, and a
+ * mismatch a warning unless the user has named the policy. */
 static err check_imports(struct session *s, const struct rules_policy *policy,
                          const struct policy_source *source)
 {
@@ -90,9 +92,9 @@ static err check_imports(struct session *s, const struct rules_policy *policy,
         struct law owner;
         err e = load_owner(s, name, source->before, &owner);
         if (err_is(e, ERR_DENIED)) {
-            report_warning("%s uses %s, which is not deployed; until it is, the rules that "
-                           "depend on it add no readers",
-                           path, name);
+            report_note("%s uses %s, which is not deployed; until it is, the rules that "
+                        "depend on it add no readers",
+                        path, name);
             continue;
         }
         TRY(e);
@@ -348,29 +350,50 @@ static err policy_target(struct law *law, const char *path, const struct rules_p
     return err_ok();
 }
 
-/* Each version has its own policy, so one for a single version covers only part of the future. */
-static void warn_policy_period(const struct law *law, const struct rules_facts *target)
+/* Each version has its own policy, so a restriction would end when a pending version begins. */
+static err check_pending_policy(struct law *law, const struct read_rules *proposed, int32_t day)
 {
+    struct session *s = law->session;
+    struct read_rules pending = {0};
+    TRY(law_in_force(law, day, &pending.program));
+    const struct rules_facts *f = rules_program_facts(pending.program);
+    TRY(deployment_fetch_policy(s, f->contract, (uint64_t)f->version, &pending.policy));
+    json_auto_t *opened = read_opening(proposed, &pending);
+    if (opened == NULL) {
+        return err_ok();
+    }
+    char first_day[11];
+    rules_day_print(day, first_day);
+    complain(EXIT_REFUSED,
+             "this policy's restrictions would end on %s, when version %lld begins; first set a "
+             "policy `for version %lld` that has them",
+             first_day, (long long)f->version, (long long)f->version);
+    return already_printed(s);
+}
+
+static err check_policy_period(struct law *law, const struct read_rules *proposed)
+{
+    const struct rules_facts *target = rules_program_facts(proposed->program);
     const struct rules_facts *today = rules_program_facts(law_today(law));
     int32_t until = INT32_MAX;
     char day[11];
     if (target != today) {
         rules_day_print(target->effective, day);
-        report_warning(
-            "this policy applies from %s; for today's readers, set one `for version %lld`", day,
-            (long long)today->version);
+        report_note("this policy applies from %s; for today's readers, set one `for version %lld`",
+                    day, (long long)today->version);
     }
     for (const struct law_date *d = law->dates; d < law->dates + law->date_count; d++) {
         if (d->effective > target->effective && d->effective < until) {
             until = d->effective;
         }
     }
-    if (until != INT32_MAX) {
-        rules_day_print(until, day);
-        report_warning("this policy ends when the version of %s begins; set that version's "
-                       "policy too",
-                       day);
+    if (until == INT32_MAX) {
+        return err_ok();
     }
+    TRY(check_pending_policy(law, proposed, until));
+    rules_day_print(until, day);
+    report_note("this policy ends when the version of %s begins, which has its own", day);
+    return err_ok();
 }
 
 err deployment_of_policy(struct session *s, const char **ret_action, struct buf *args)
@@ -390,7 +413,9 @@ err deployment_of_policy(struct session *s, const char **ret_action, struct buf 
                   : put_policy(s, program, &(struct policy_source){.path = path, .named = true},
                                status, args);
     if (!failed(e)) {
-        warn_policy_period(&deployed, f);
+        const struct proposal_shown asked = {.args = buf_bytes(args)};
+        e = check_policy_period(&deployed,
+                                &(struct read_rules){program, proposal_argument(&asked, "policy")});
     }
     law_done(&deployed);
     return e;

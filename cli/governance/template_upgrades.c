@@ -120,18 +120,6 @@ static void schedule(struct planner *p, const struct template_source *next,
     u->args = buf_bytes(&args);
 }
 
-static void warn_of_values(const struct planner *p, const struct template_build *built)
-{
-    const char *contract = built->output.source.name;
-    const char *fault = template_example_fault(&p->from, built);
-    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
-        report_warning("%s: %s", contract, violation_text(v, p->from.arena));
-    }
-    if (fault != NULL) {
-        report_warning("%s: %s", contract, fault);
-    }
-}
-
 /* {key: value}, without the effective date of the version. NULL unless the text is verified. */
 static json_t *settings_by_key(struct bytes text)
 {
@@ -173,7 +161,7 @@ static struct setting_change *compare_settings(struct bytes old, struct bytes ne
 }
 
 /* Renders a step as the successor of *source, which it replaces. */
-static err render_step(struct planner *p, const struct upgrade_step *step, bool warn,
+static err render_step(struct planner *p, const struct upgrade_step *step,
                        struct template_source *source, struct setting_change **ret_changes)
 {
     struct session *s = p->session;
@@ -187,10 +175,7 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
     }
     err e = template_build(&p->from, &step->settings, source->text, &p->in->env, &built, &s->why);
     e = failed(e) ? e : template_check_level(p->in, &built, &s->why);
-    e = failed(e) ? e : template_check_strict(s->given, &p->from, &built, &s->why);
-    if (!failed(e) && warn) {
-        warn_of_values(p, &built);
-    }
+    e = failed(e) ? e : template_check_values(&p->from, &built, &s->why);
     if (!failed(e) && given_has(s->given, "dry-run")) {
         *ret_changes = compare_settings(base->text, built.output.source.text, &p->in->arena);
     }
@@ -223,7 +208,7 @@ static err plan_steps(struct planner *p, const struct upgrade_step *first,
     for (const struct upgrade_step *step = first->next; step != NULL; step = step->next, count++) {
         require(count < UPGRADE_STEPS_MAX);
         later[count] = later[count - 1];
-        TRY(render_step(p, step, false, &later[count], &changes[count]));
+        TRY(render_step(p, step, &later[count], &changes[count]));
         template_warn_overridden(step);
     }
     schedule(p, next, u);
@@ -254,7 +239,7 @@ static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
         return err_ok();
     }
     struct template_source next = {.name = u->contract, .text = base->text};
-    TRY(render_step(p, plan.first, true, &next, &u->changes));
+    TRY(render_step(p, plan.first, &next, &u->changes));
     template_warn_overridden(plan.first);
     template_note_withheld(plan.first, a);
     u->detail = arena_printf(a, "version %lld", version + 1);
@@ -303,8 +288,8 @@ static err plan_or_fail(struct planner *p, const struct get_contract_reply *late
 
 /* A delivered file that was deployed as it is has no settings to render from. Its successor is the
  * newer file, and its operator must learn that it lacks the corrections. */
-static void warn_if_outdated_file(const struct planner *p, const struct template_upgrade *u,
-                                  const struct get_contract_reply *latest)
+static void report_outdated_file(const struct planner *p, const struct template_upgrade *u,
+                                 const struct get_contract_reply *latest)
 {
     const struct template_source *wanted = &p->from.source;
     const struct template_source *file =
@@ -319,7 +304,7 @@ static void warn_if_outdated_file(const struct planner *p, const struct template
         wanted->release == NULL
             ? CONCORDAT_CONTRACTS
             : arena_printf(a, "%s/released/%s", CONCORDAT_CONTRACTS, wanted->release);
-    report_warning(
+    report_error(
         "%s is not upgraded, because it was deployed as the delivered file, without "
         "settings; it lacks the corrections of version %lld until you run `%s`",
         u->contract, version,
@@ -338,7 +323,7 @@ static err plan_all(struct planner *p, const char *institution)
         arena_reset(&s->arena);
         arena_reset(p->from.arena);
         TRY(version_fetch(s, bytes_text(u->contract), 0, &r));
-        warn_if_outdated_file(p, u, r);
+        report_outdated_file(p, u, r);
         if (template_header_read(r->text, p->from.arena, &header) &&
             header.delivered == p->from.source.delivered &&
             strcmp(header.name, p->from.source.name) == 0) {

@@ -259,8 +259,8 @@ void template_note_withheld(const struct upgrade_step *step, struct arena *a)
     }
 }
 
-const char *template_example_fault(const struct contract_template *from,
-                                   const struct template_build *built)
+static const char *example_fault(const struct contract_template *from,
+                                 const struct template_build *built)
 {
     struct buf unused;
     buf_init_in(&unused, from->arena, CONTRACT_BYTES_MAX);
@@ -273,31 +273,39 @@ err template_check_level(const struct template_input *in, const struct template_
     return policy_level_check(built->output.source.policy, in->level, reterr);
 }
 
-err template_check_strict(const struct given *g, const struct contract_template *from,
-                          const struct template_build *built, struct errtext *reterr)
+err template_check_values(const struct contract_template *from, const struct template_build *built,
+                          struct errtext *reterr)
 {
-    if (!given_has(g, "strict")) {
-        return err_ok();
+    if (built->missing[0] != '\0') {
+        return err_fail(reterr, ERR_INVALID, "the template has no default for %s; add your own",
+                        built->missing);
     }
-    const char *problem = built->violations != NULL ? violation_text(built->violations, from->arena)
-                                                    : template_example_fault(from, built);
+    const struct violation *v = built->violations;
+    for (; v != NULL && v->next != NULL; v = v->next) {
+        report_error("%s", violation_text(v, from->arena));
+    }
+    const char *problem = v != NULL ? violation_text(v, from->arena) : example_fault(from, built);
     return problem == NULL ? err_ok() : err_fail(reterr, ERR_INVALID, "%s", problem);
 }
 
-json_t *template_report_warnings(struct template_input *in, const struct template_build *built)
+json_t *template_report(struct template_input *in, const struct template_build *built)
 {
     json_t *warnings = json_array();
-    struct buf text;
-    buf_init_in(&text, &in->arena, CONTRACT_BYTES_MAX);
-    template_warnings(&in->from, built, &text);
-    const char *fault = template_example_fault(&in->from, built);
-    if (fault != NULL) {
-        buf_printf(&text, "%s\n", fault);
-    }
-    char *rest = arena_text(&in->arena, buf_bytes(&text));
+    struct buf notes;
+    buf_init_in(&notes, &in->arena, CONTRACT_BYTES_MAX);
+    template_notes(&in->from, built, &notes);
+    char *rest = arena_text(&in->arena, buf_bytes(&notes));
     for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
-        report_warning("%s", line);
-        json_array_append_new(warnings, json_string(line));
+        report_note("%s", line);
+    }
+    rest = arena_text(&in->arena, bytes_text(built->compiled.missing_measures));
+    for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
+        const char *text = arena_printf(&in->arena,
+                                        "the ledger needs a new measure: concordat proposal new "
+                                        "action measure_add --arg 'line=%s'",
+                                        line);
+        report_warning("%s", text);
+        json_array_append_new(warnings, json_string(text));
     }
     return warnings;
 }

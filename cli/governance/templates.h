@@ -9,10 +9,6 @@
 #include "cli/template/upgrade.h"
 
 /* For option tables. */
-#define STRICT_OPTION                                                                              \
-    {"strict", NULL, "fail if a term violates the template's conditions or its example faults",    \
-     false}
-
 #define USES_OPTION                                                                                \
     {"uses", "CONTRACT[=NAME]",                                                                    \
      "also read this optional contract, such as registry.mandates; NAME: its\n"                    \
@@ -84,16 +80,13 @@ err template_file_read(const char *path, struct arena *a, struct bytes *ret,
 err template_check_overwrite(const struct given *g, const char *path, struct bytes content,
                              struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 
-/* A warning if the worked example faults, otherwise NULL. */
-const char *template_example_fault(const struct contract_template *from,
-                                   const struct template_build *built);
+/* INVALID for missing settings, a violated condition, or a fault of the worked example. Further
+ * violated conditions are printed. */
+err template_check_values(const struct contract_template *from, const struct template_build *built,
+                          struct errtext *reterr) ERR_MUST_USE;
 
-/* With --strict: INVALID for the first violated condition, or a fault of the worked example. */
-err template_check_strict(const struct given *g, const struct contract_template *from,
-                          const struct template_build *built, struct errtext *reterr) ERR_MUST_USE;
-
-/* Prints the warnings about a rendered contract, and returns them as a new array. */
-json_t *template_report_warnings(struct template_input *in, const struct template_build *built);
+/* Prints the notes and warnings about a rendered contract. Returns the warnings as a new array. */
+json_t *template_report(struct template_input *in, const struct template_build *built);
 
 /* Its worked example, safe to print. */
 const char *template_example_text(struct template_input *in, const struct template_build *built);

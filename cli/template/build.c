@@ -1,5 +1,6 @@
 #include "cli/template/build.h"
 
+#include "cli/template/required.h"
 #include "rules/model/program.h"
 
 /* If the result does not compile because of an optional part, names its setting. */
@@ -28,7 +29,7 @@ err template_build(const struct contract_template *t, const struct template_sett
     const struct template_source source = {.name = "previous", .text = previous};
     struct contract_template old = {0};
     err e;
-    *ret = (struct template_build){.violations = NULL};
+    *ret = (struct template_build){.missing = ""};
     if (previous.size == 0) {
         TRY(template_render(t, settings, 1, &ret->output, reterr));
     } else {
@@ -43,7 +44,12 @@ err template_build(const struct contract_template *t, const struct template_sett
         e = blame_level(t, settings, env->level, e, reterr);
         goto done;
     }
+    if (t->source.release == NULL) { /* an earlier release's contract must render as it did */
+        TRY_GOTO(e, done, template_check_charges(&ret->compiled, reterr));
+    }
     TRY_GOTO(e, done, template_test(&ret->compiled, reterr));
+    ret->missing =
+        template_missing_settings(t, &ret->output.settings, old.program == NULL ? NULL : &old);
     TRY_GOTO(e, done, template_violations(t, &ret->output, &ret->violations, reterr));
     if (old.program != NULL) {
         e = rules_successor_check(old.program, ret->compiled.program, reterr);

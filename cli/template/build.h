@@ -7,7 +7,8 @@
 struct template_build {
     struct template_output output;
     struct contract_template compiled; /* close it, even after a failure */
-    struct violation *violations;      /* they do not fail the build */
+    struct violation *violations;      /* they do not fail the build, */
+    const char *missing;               /* nor do these keys of required settings; or "" */
 };
 
 /* Renders and compiles version 1, or the version after the source `previous`; upgrade.h finds the

@@ -4,7 +4,7 @@ template_dep = declare_dependency(
     files(
       'accounts.c',
       'build.c', 'carry_over.c', 'conditions.c', 'exact.c',
-      'header.c', 'optional.c', 'provenance.c', 'render.c', 'restore.c',
+      'header.c', 'optional.c', 'provenance.c', 'render.c', 'required.c', 'restore.c',
       'review.c', 'settings.c', 'settings_reader.c',
       'template.c', 'tokens.c', 'upgrade.c', 'values.c',
     ),

@@ -10,47 +10,27 @@
 
 enum { EXAMPLE_EVENTS_MAX = 10, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
 
-/* Other contracts and the commands look for a register under its delivered name. */
-static bool is_name_of_register(const struct template_setting *preset)
+/* The date and the zone are the sample's, and so is a term that the template marks. */
+static bool is_worth_checking(const struct template_setting *preset)
 {
-    return preset->kind == SETTING_NAME &&
-           bytes_has_prefix(bytes_text(preset->values[0].text), bytes_text("registry."));
+    return preset->kind == SETTING_EFFECTIVE || preset->kind == SETTING_ZONE ||
+           (preset->kind == SETTING_TERM && preset->needs_review);
 }
 
-void template_warnings(const struct contract_template *t, const struct template_build *built,
-                       struct buf *out)
+void template_notes(const struct contract_template *t, const struct template_build *built,
+                    struct buf *out)
 {
     for (size_t i = 0; i < t->defaults.count; i++) {
         const struct template_setting *d = &t->defaults.list[i];
-        const struct template_setting *s =
-            template_settings_find(&built->output.settings, d->kind, d->name);
-        if (is_name_of_register(d) || (s == NULL && (d->stand_in != NULL || d->is_optional))) {
-            continue;
-        }
-        const bool names = d->kind == SETTING_NAME || d->kind == SETTING_PARTY;
-        const bool kept = s == NULL || setting_equal(s, d);
-        if ((kept && (names || d->needs_review)) ||
-            (s == NULL && d->kind != SETTING_TERM && d->kind != SETTING_MEASURE &&
-             d->kind != SETTING_EXACT_READS)) {
-            buf_printf(out, "%s has the sample's value: %s%s\n", setting_key(d, t->arena),
-                       setting_display(d, t->arena), d->needs_review ? " (check before use)" : "");
+        if (is_worth_checking(d) &&
+            template_settings_find(&built->output.settings, d->kind, d->name) == NULL) {
+            buf_printf(out, "%s keeps the template's value: %s\n", setting_key(d, t->arena),
+                       setting_display(d, t->arena));
         }
     }
     if (built->output.merged_signers[0] != '\0') {
         buf_printf(out, "one party signs in two roles, without a second person, for: %s\n",
                    built->output.merged_signers);
-    }
-    for (const char *line = built->compiled.missing_measures; *line != '\0';) {
-        const size_t size = strcspn(line, "\n");
-        buf_printf(
-            out,
-            "the ledger needs a new measure: concordat proposal new action measure_add --arg "
-            "'line=%.*s'\n",
-            (int)size, line);
-        line += size + 1;
-    }
-    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
-        buf_printf(out, "%s\n", violation_text(v, t->arena));
     }
 }
 

@@ -4,10 +4,9 @@
 
 #include "cli/template/build.h"
 
-/* Sample values that remain, merged signatures, measures that the ledger must add, and violated
- * conditions. */
-void template_warnings(const struct contract_template *t, const struct template_build *built,
-                       struct buf *out);
+/* Appends a line for each default that is worth checking, and one for merged signers. */
+void template_notes(const struct contract_template *t, const struct template_build *built,
+                    struct buf *out);
 
 /* The first events of the template's first test, run with the user's parties, currency and terms,
  * and the resulting changes of balances. Nothing if the template has no test. Returns a warning if

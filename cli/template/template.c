@@ -407,14 +407,16 @@ static err test_policy(const struct rules_program *program, struct bytes text,
     return e;
 }
 
+err template_check_charges(const struct contract_template *t, struct errtext *reterr)
+{
+    struct rules_diag diag;
+    return failed(rules_charges_check(t->program, &diag)) ? compile_error(&diag, reterr) : err_ok();
+}
+
 err template_test(const struct contract_template *t, struct errtext *reterr)
 {
     struct rules_test_result result;
-    struct rules_diag diag;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    if (failed(rules_charges_check(t->program, &diag))) {
-        return compile_error(&diag, reterr);
-    }
     for (size_t i = 0; i < t->program->test_count; i++) {
         rules_test_run(t->program, i, &steps, &result);
         TRY(test_result(&result, reterr));

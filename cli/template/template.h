@@ -70,7 +70,10 @@ uint32_t template_parts_on(const struct contract_template *t,
 /* The first feature level at which it compiles with these parts; UINT32_MAX if there is none. */
 uint32_t template_level_needed(const struct contract_template *t, uint32_t on);
 
-/* Checks the contract and its policy as a deployment does, and runs their tests. INVALID. */
+/* Fails with INVALID if the contract would silently charge a wrong amount. */
+err template_check_charges(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;
+
+/* Checks the policy, and runs the tests of the contract and the policy. Fails with INVALID. */
 err template_test(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */

@@ -10,6 +10,7 @@ import time
 import zoneinfo
 
 from harness import check
+from sample_settings import with_samples
 
 CONTRACT = "solar.roquefort"
 ZONE = zoneinfo.ZoneInfo("Europe/Berlin")
@@ -94,7 +95,7 @@ def deploy_community(bench, contract, names=tuple(POINTS), **terms):
     stem = os.path.join(bench.folder, contract)
     settings = {"name": contract, "effective": FIRST_DAY} | ({"terms": terms} if terms else {})
     with open(f"{stem}.yaml", "w", encoding="utf-8") as f:
-        json.dump(settings, f)
+        json.dump(with_samples("community", settings), f)
     bench.run("contract", "new", "community", f"--settings={stem}.yaml", f"--out={stem}.rules")
     bench.run("contract", "deploy", f"{stem}.rules")
     with open(f"{stem}.jsonl", "w", encoding="utf-8") as f:

@@ -5,6 +5,8 @@ import zoneinfo
 from pathlib import Path
 from typing import Any
 
+from sample_settings import with_samples
+
 ZONE = zoneinfo.ZoneInfo("Europe/Paris")
 TODAY = datetime.datetime.now(ZONE).date()
 
@@ -43,5 +45,5 @@ def upgrade(bench: Any, template: str, day: datetime.date, settings: Any, *optio
 def deploy(bench: Any, template: str, **settings: Any) -> None:
     out = f"{bench.folder}/{settings['name']}.rules"
     bench.run("contract", "new", template, "--out", out,
-              "--settings", write(bench, "new.yaml", json.dumps(settings)))
+              "--settings", write(bench, "new.yaml", json.dumps(with_samples(template, settings))))
     bench.run("contract", "deploy", out)

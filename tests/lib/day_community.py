@@ -5,6 +5,7 @@ import random
 from pathlib import Path
 
 from meter_files import ZONE
+from sample_settings import with_samples
 
 ORGANISER, GRID = "pmo.roquefort", "enedis"
 CONSUMERS, PRODUCERS = ["flat", "school", "shop"], ["roof.a", "roof.b"]
@@ -39,8 +40,8 @@ class DayCommunity:
         self.terms = {"window_months": 36} | terms
         self.profiles = {party: bench.role(party) for party in (ORGANISER, GRID)}
         path = f"{bench.folder}/{name}.rules"
-        bench.run("contract", "new", template, "--out", path, "--settings",
-                  self.settings(effective=str(effective)))
+        first = with_samples(template, {"effective": str(effective), "terms": self.terms})
+        bench.run("contract", "new", template, "--out", path, "--settings", self.settings(**first))
         bench.run("contract", "deploy", path)
         self.admit(CONSUMERS + PRODUCERS)
 

@@ -3,6 +3,7 @@ import json
 from pathlib import Path
 
 import harness
+from sample_settings import with_samples
 
 CONTRACTS = Path(harness.ROOT, "contracts")
 RELEASED = CONTRACTS / "released" / "0.2"
@@ -22,7 +23,8 @@ def key(bench, institution):
 
 def new(bench, template, name, **settings):
     out = f"{bench.folder}/{name}.rules"
-    path = write(bench, "settings.yaml", json.dumps({"name": name, **settings}))
+    settings = with_samples(template, {"name": name, **settings})
+    path = write(bench, "settings.yaml", json.dumps(settings))
     bench.run("contract", "new", template, "--settings", path, "--out", out,
               profile=bench.role(MANAGER))
     return out

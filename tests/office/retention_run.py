@@ -13,6 +13,7 @@ from datetime import date
 import play_bank
 import python_package
 import town
+from sample_settings import with_samples
 
 harness = town.harness
 check, equal = harness.check, harness.equal
@@ -120,6 +121,7 @@ class Scene:
         return path
 
     def deploy(self, name, template, release="", **settings):
+        settings = with_samples(f"{harness.ROOT}/contracts/{release}{template}.rules", settings)
         path = self.settings(name=name, effective=FIRST_DAY, **settings)
         source = path.with_suffix(".rules")
         self.council.run("contract", "new", f"{harness.ROOT}/contracts/{release}{template}.rules",

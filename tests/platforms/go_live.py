@@ -345,7 +345,7 @@ def bill_a_month(town):
     anna, server = town.operators["ville"], town.servers["ville"]
     end = (datetime.datetime.now(ZONE).date() - datetime.timedelta(2)).replace(day=1)
     first = (end - datetime.timedelta(1)).replace(day=1)
-    anna.must("env -u CONCORDAT_PASSPHRASE_FILE concordat community new roq --strict --country FR"
+    anna.must("env -u CONCORDAT_PASSPHRASE_FILE concordat community new roq --country FR"
               f" --title Soleil --effective {first} </dev/null\n"
               "concordat party add roq.office --key roq/roq.office.key.pub --as ville.anna\n"
               "concordat proposal new contract /usr/share/concordat/contracts/directory.rules")

@@ -142,11 +142,11 @@ def mistakes():
     write(tests=TESTS.replace("days: 9", "days: 0"))
     assert "a.test:9: " in run("contract", "test", "club.rules", code=1).stderr
     write(tests=TESTS.replace("//+bans", "//+ban"))
-    assert "a.test:7: warning" in run("contract", "test", "club.rules").stderr
+    assert "warning: club.tests/a.test:7:" in run("contract", "test", "club.rules").stderr
     write(policy=POLICY.replace("table member", "table members"))
     assert "club.access:2:" in run("contract", "check", "club.access", code=1).stderr
     write(club=CLUB.replace("//+bans require", "//+ban require"))
-    assert "club.rules:12: warning" in run("contract", "check", "club.rules").stderr
+    assert "warning: club.rules:12:" in run("contract", "check", "club.rules").stderr
     write(club=CLUB.replace("//+bans uses", "//+ uses"))
     assert "only one new contract" in render({"name": "a"}, code=2)
     write(club=CLUB.replace("city.bans", "city.cards"))

@@ -14,6 +14,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/lib"))
+from sample_settings import with_samples  # noqa: E402
+
 CLI = Path(sys.argv[1]).resolve()
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1
 EVENTS = int(sys.argv[3]) if len(sys.argv) > 3 else 300
@@ -61,6 +64,10 @@ def read(name):
 
 
 def new(template, settings, *more, out="out.rules", codes=(0,)):
+    if out != "no.rules":
+        Path(out).with_suffix(".access").unlink(missing_ok=True)
+    if isinstance(settings, dict) and "--replaces" not in more:
+        settings = with_samples(template, settings)
     text = json.dumps(settings) if isinstance(settings, dict) else settings
     return run("contract", "new", template, "--settings", write("s.yaml", text), "--out", out,
                "--offline", "--force", *more, codes=codes)
@@ -123,6 +130,8 @@ def same_results(path):
 
     settings = run("contract", "new", path.stem, "--print-settings", "--offline").stdout
     settings = re.sub(r"(?m)^  # (?=\w+\.\w+: \S+$)", "  ", settings)
+    settings = re.sub(r"(?m)(?<=an example\.\n)  # ", "  ", settings)
+    settings = re.sub(rf"(?m)^  # (?=({'|'.join(roles)}): \S+$)", "  ", settings)
     settings = re.sub(r"(?m)^(name|  \w+\.\w+): ", r"\1: our.", settings)
     done = new(path.stem, re.sub(r"(?m)(?<=: )\S+$", lambda m: names.get(m[0], m[0]), settings))
     assert "Example with" in done.stdout and "not accepted" not in done.stdout, done.stdout
@@ -173,22 +182,30 @@ def zone_and_currency():
     assert ask("out.rules") == {"note": "Europe/Paris", "fee": "5.00 EUR", "legal": "2030-01-01"}
     done = new("community", {"name": "a", "measures": {"EUR": "CHF"}, "terms": {"vat": "0 %"}})
     assert "measure_add --arg 'line=measure CHF to 0.01'" in done.stderr, done.stderr
-    assert "parties.grid has the sample's" in done.stderr and "terms.vat" not in done.stderr
-    assert "terms.window_months has the sample's value: 14 (check before use)" in done.stderr
+    assert "terms.window_months keeps the template's value: 14" in done.stderr, done.stderr
+    assert "terms.vat" not in done.stderr and done.stderr.count("warning") == 1, done.stderr
     assert re.search(r"wallet\[ann\] +-6.25 CHF", done.stdout), done.stdout  # 7.50 / 1.2
 
 
 def sample_names():
-    said = new("holds", {"name": "registry.holds"}).stderr
-    assert "name has the sample's" not in said and "custodian_1 has the sample's" in said, said
-    assert "name has the sample's" in new("tax", {"name": "city.tax"}).stderr
+    """No role goes to the sample's party, and no marked rate is taken over unseen."""
+    refused("no default for parties.custodian_1;", "holds", "name: registry.holds")
+    roles = "parties: {office: a, council: b, controller: c, bank: d}"
+    missing = "no default for parties.collector, terms.reminder_fee, terms.penalty;"
+    refused(missing, "tax", f"name: a\n{roles}")
+    edited = write("edited.rules", read(ROOT / "contracts/tax.rules") + "term extra: int = 1\n")
+    refused(missing, edited, f"name: a\n{roles}")
+    printed = run("contract", "new", "tax", "--print-settings", "--offline").stdout
+    refused("no default for parties.office", "tax", printed)
+    assert "warning" not in new("tax", {"name": "a"}).stderr
 
 
-def violations(template, terms, *more, **settings):
-    done = new(template, {"name": "a", "terms": terms, **settings}, "--json", *more)
-    found = [f"{v['key']}: {v['value']}" for v in json.loads(done.stdout)["violations"]]
-    assert all(f"warning: {one} violates" in done.stderr for one in found), done.stderr
-    return [one.removeprefix("terms.") for one in found]
+def violation(template, terms, **settings):
+    """The term and value for which the settings are refused, or None."""
+    done = new(template, {"name": "a", "terms": terms, **settings}, codes=(0, 2))
+    found = re.search(r"terms\.(.*) violates", done.stderr)
+    assert bool(found) == bool(done.returncode), done.stderr
+    return found and found[1]
 
 
 def conditions():
@@ -196,24 +213,25 @@ def conditions():
     refused("check digits", "local", {"name": "a", "terms": mistyped})
     for term, value in (("energy_price", "14 EUR/kWh"), ("energy_price", "-0.14 EUR/kWh"),
                         ("vat", "200 pct"), ("payment_days", "-30")):
-        assert violations("community", {term: value}) == [f"{term}: {value}"]
+        assert violation("community", {term: value}) == f"{term}: {value}"
+    refused("terms.penalty: 1000 pct", "tax", {"name": "a", "terms": {"penalty": "1000 pct"}})
     raised = {"energy_price": "14 SEK/kWh", "highest_price": "14 SEK/kWh"}
-    assert not violations("community", raised, measures={"EUR": "SEK"})
+    assert not violation("community", raised, measures={"EUR": "SEK"})
     dated = {"vat": ["100 pct", "101 pct from 2031-01-01", "0 pct from 2032-01-01"]}
-    assert violations("community", dated) == ["vat: 101 pct from 2031-01-01"]
-    assert not violations("community", dated, effective="2032-01-01")
-    refused("terms.vat: 101 pct", "community", {"name": "a", "terms": dated}, "--strict")
+    assert violation("community", dated) == "vat: 101 pct from 2031-01-01"
+    assert not violation("community", dated, effective="2032-01-01")
     setup = "community new c --no-key --country=AT --effective=2030-01-01 --price=14".split()
-    assert "highest_price: 0.5" in run(*setup, "--strict", codes=(2,)).stderr
+    assert "highest_price: 0.5" in run(*setup, codes=(2,)).stderr
     assert not Path("c").exists()
-    assert "terms.energy_price: 14 EUR/kWh violates" in run(*setup).stderr
 
     own = write("own.rules", SMALL.replace("note: note", "n: 1 / days"))
-    assert "warning: the worked example faults" in new(own, "{name: a, terms: {days: 0}}").stderr
-    refused("divide in event ask", own, "{name: a, terms: {days: 0}}", "--strict")
+    refused("divide in event ask", own, "{name: a, terms: {days: 0}}")
     write("own.conditions", "\ufeff// limits\r\n\r\nfee <= 9 EUR || !open  // why\r\ndays > 1")
-    assert violations(own, {"fee": "10 EUR", "days": 1}) == ["fee: 10 EUR", "days: 1"]
-    assert "out.access is not from this template" in new(own, "name: a").stderr
+    assert violation(own, {"fee": "10 EUR"}) == "fee: 10 EUR"
+    assert violation(own, {"days": 1}) == "days: 1"
+    write("no.access", "access 1 for version 1\n")
+    refused("no.access is not from this template", own, "name: a")
+    Path("no.access").unlink()
     for wrong in "fees > 0 EUR", "fee > 0", "days", "days > (", 'open)} test "x" { then (true':
         write("own.conditions", wrong)
         refused("own.conditions", own, "name: a")
@@ -222,16 +240,16 @@ def conditions():
 def delivered_conditions():
     """The defaults of every release meet them, and no number may be negative."""
     for path in (ROOT / "contracts").glob("released/*/*.rules"):
-        assert not violations(path, {}), path
+        assert not violation(path, {}), path
     for path in (ROOT / "contracts").glob("*.rules"):
-        assert not violations(path.stem, {}, "--strict"), path
+        assert not violation(path.stem, {}), path
         numbers = re.findall(r"(?m)^(?:term|parameter) (\w+): (\S+) *= \d", read(path))
         terms = {name: f"-1 {unit}".removesuffix(" int") for name, unit in numbers}
-        done = new(path.stem, {"name": "a", "terms": terms})
-        named = " ".join(line for line in done.stderr.splitlines() if "violates" in line)
-        assert all(re.search(rf"\b{name}: -1", named) for name in terms), (path, named)
-    assert violations("local", {"idle_months": 0}), "each run would take demurrage"
-    assert not violations("local", {"idle_months": 0, "idle_part": "0 pct"})
+        if terms:
+            said = new(path.stem, {"name": "a", "terms": terms}, codes=(2,)).stderr
+            assert all(re.search(rf"\b{name}: -1", said) for name in terms), (path, said)
+    assert violation("local", {"idle_months": 0}), "each run would take demurrage"
+    assert not violation("local", {"idle_months": 0, "idle_part": "0 pct"})
 
 
 def stable_output():

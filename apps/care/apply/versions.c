@@ -157,8 +157,9 @@ static err add_version(struct planner *p, const struct template_build *built,
                         (int)strcspn(built->compiled.missing_measures, "\n"),
                         built->compiled.missing_measures);
     }
-    for (const struct violation *v = built->violations; v != NULL; v = v->next) {
-        run_warn(r, RUN_TEXT(r, "%s: %s", p->name, violation_text(v, &r->arena)));
+    if (built->violations != NULL) {
+        return err_fail(&r->session->why, ERR_INVALID, "%s: %s", p->name,
+                        violation_text(built->violations, &r->arena));
     }
     struct planned_version *v = arena_new(&r->arena, 1, sizeof *v);
     *v = (struct planned_version){

@@ -268,9 +268,9 @@ static int check_against(const struct given *g, const struct law_file *new, stru
         return code;
     }
     if (source_is_expanded(law_file_loaded(&old), SOURCE_CONTRACT)) {
-        report_warning("%s is expanded with today's modules, so their changes are not shown; "
-                       "compare with the deployed text, which `concordat contract get` prints",
-                       path);
+        report_note("%s is expanded with today's modules, so their changes are not shown; "
+                    "compare with the deployed text, which `concordat contract get` prints",
+                    path);
     }
     json_t *judged = NULL;
     struct errtext why;

@@ -13,6 +13,7 @@
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/templates.h"
 #include "cli/governance/version_list.h"
+#include "cli/template/required.h"
 #include "crypto/keyfile.h"
 
 static const struct option OPTIONS[] = {
@@ -20,7 +21,6 @@ static const struct option OPTIONS[] = {
     {"settings", "FILE", "your settings, in YAML", false},
     {"out", "FILE", "write NAME.rules, and the read policy NAME.access beside it", false},
     {"force", NULL, "overwrite these files", false},
-    STRICT_OPTION,
     {"replaces", "FILE", "render the version after this one, keeping its past values", false},
     {"effective", "DATE", "first day of the new version; default: from the settings", false},
     DROP_PENDING_OPTION,
@@ -62,6 +62,13 @@ static struct template_settings settings_to_print(const struct given *g, struct 
                                   "feature level for it";
             }
         }
+        if (!g->json && template_is_sample(&in->from, &s)) {
+            s.is_omitted = true;
+            s.comment =
+                s.stand_in != NULL
+                    ? s.comment
+                    : arena_printf(&in->arena, "%sRequired; this is an example.", s.comment);
+        }
         if (!s.is_omitted || !g->json) {
             printed.list[printed.count++] = s;
         }
@@ -80,7 +87,8 @@ static void print_settings(const struct given *g, struct template_input *in)
     }
     buf_init_in(&yaml, &in->arena, TEMPLATE_ARENA_MAX / 16);
     template_settings_print(&printed, "", &yaml);
-    printf("# Settings for the template %s. An omitted setting keeps the value shown here.\n"
+    printf("# Settings for the template %s. An omitted setting keeps the value shown here,\n"
+           "# unless it is shown as a comment.\n"
            "# A term takes one value or a dated list: [19 pct, 20 pct from 2027-01-01]\n\n",
            in->from.source.name);
     (void)fwrite(yaml.data, 1, yaml.size, stdout);
@@ -111,7 +119,7 @@ static void report(const struct given *g, struct template_input *in, const struc
                    size_t count)
 {
     const struct template_build *built = &outputs[0].built;
-    json_auto_t *warnings = template_report_warnings(in, built);
+    json_auto_t *warnings = template_report(in, built);
     const char *example = template_example_text(in, built);
     if (g->json) {
         json_t *line = output_json(&outputs[0]);
@@ -121,7 +129,6 @@ static void report(const struct given *g, struct template_input *in, const struc
         }
         json_object_set(line, "warnings", warnings);
         json_object_set_new(line, "example", show_text(bytes_text(example)));
-        json_object_set_new(line, "violations", provenance_violations_json(built->violations));
         json_object_set_new(line, "later", later);
         show_json_line(line);
     } else {
@@ -145,11 +152,16 @@ static err build_output(const struct given *g, struct template_input *in, struct
     const struct template_source *source = &o->built.output.source;
     err e = template_build(&in->from, &o->step->settings, previous, &in->env, &o->built, reterr);
     e = failed(e) ? e : template_check_level(in, &o->built, reterr);
-    e = failed(e) ? e : template_check_strict(g, &in->from, &o->built, reterr);
+    e = failed(e) ? e : template_check_values(&in->from, &o->built, reterr);
     TRY(blame_input(g, e, reterr));
     TRY(template_check_overwrite(g, o->path, source->text, &in->arena, reterr));
     if (source->policy.size == 0) {
-        return err_ok();
+        const char *other = policy_file_beside(o->path, &in->arena);
+        return other == NULL ? err_ok()
+                             : err_fail(reterr, ERR_INVALID,
+                                        "%s is not from this template, but would be proposed with "
+                                        "%s; move it beside the template, or remove it",
+                                        other, o->path);
     }
     o->policy_path =
         arena_printf(&in->arena, "%.*s.access", (int)(strrchr(o->path, '.') - o->path), o->path);
@@ -160,9 +172,6 @@ static err write_output(const struct output *o, struct arena *a, struct errtext 
 {
     if (o->policy_path != NULL) {
         TRY(keyfile_write_public(o->policy_path, o->built.output.source.policy, reterr));
-    } else if (policy_file_beside(o->path, a) != NULL) {
-        report_warning("%s is not from this template, but will be proposed with %s",
-                       policy_file_beside(o->path, a), o->path);
     }
     template_warn_overridden(o->step);
     template_note_withheld(o->step, a);
@@ -239,9 +248,10 @@ static err find_history(struct session *s, struct contract_template *file,
     if (bytes_equal(latest->text, file->source.text)) {
         *ret = c->history;
     } else if (latest->contract.version > (uint64_t)facts->version) {
-        report_warning("the ledger already has version %llu; `concordat contract get %s` prints "
-                       "the file for --replaces",
-                       (unsigned long long)latest->contract.version, c->name);
+        return err_fail(&s->why, ERR_INVALID,
+                        "the ledger already has version %llu; `concordat contract get %s` prints "
+                        "the file for --replaces",
+                        (unsigned long long)latest->contract.version, c->name);
     }
     return err_ok();
 }
@@ -370,12 +380,10 @@ const struct command CONTRACT_NEW = {
     "the path of any contract source. The command tests the template, compiles the\n"
     "result and shows an example with your values. It needs no key and submits\n"
     "nothing. If the ledger has versions with later dates, --replaces also writes\n"
-    "NAME-DATE.rules for each, so that the change lasts. If the newest version of a\n"
-    "delivered template does not fit the profile's ledger, an earlier one is used,\n"
-    "with a warning.",
+    "NAME-DATE.rules for each, so that the change lasts.",
     OPTIONS,
     "  concordat contract new community --print-settings > hill.yaml\n"
-    "  concordat contract new community --settings hill.yaml --out hill.rules --strict\n"
+    "  concordat contract new community --settings hill.yaml --out hill.rules\n"
     "  concordat contract new community --settings hill.yaml --replaces hill.rules \\\n"
     "      --effective $(date -d '+2 months' +%Y-%m-01) --out hill-2.rules\n"
     "  concordat contract new heat.rules --add bank --signer manager --account wallet\n",

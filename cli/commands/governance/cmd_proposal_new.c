@@ -65,7 +65,6 @@ static const struct option UPGRADES_OPTIONS[] = {
     {"settings", "FILE", "settings to change from that day; with a name, in that contract only",
      false},
     {"contract", "NAME", "upgrade only this contract", true},
-    STRICT_OPTION,
     DROP_PENDING_OPTION,
     REPAIR_OPTION,
     USES_OPTION,

@@ -7,7 +7,6 @@ import * as format from "../shell/format";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { addDays, dateOf } from "../values/days";
-import type { Violation } from "./provenance";
 import { termSentences } from "./terms";
 
 /** Leaves the other institutions at least a full day to vote. */
@@ -33,7 +32,6 @@ export interface Change {
 interface Rendered {
   effective: string;
   based_on: number;
-  violations: Violation[];
   later: { effective: string }[];
 }
 
@@ -85,7 +83,6 @@ export async function amend(schema: SchemaReply, { effective, terms, withdraw }:
   const closes = new Date(
     Math.min(Date.now() + VOTING_MS, Date.parse(`${rendered.effective}T00:00`)),
   );
-  const { violations } = rendered;
   const later = rendered.later.map((one) => one.effective);
-  return { contract: name, text, deploy, lines, sentences, template, violations, closes, later };
+  return { contract: name, text, deploy, lines, sentences, closes, later };
 }

@@ -30,7 +30,6 @@ import { dateOf } from "../values/days";
 import { amend } from "./amend";
 import { askMotions } from "./motion";
 import { serviceName, serviceTitle } from "./names";
-import { Violations } from "./provenance";
 import { DeploymentRule } from "./rule";
 import { termLabel } from "./terms";
 import { pendingVersions } from "./versions";
@@ -86,7 +85,6 @@ function Signing(amendment: Amendment) {
           {t("council.pending.later", { day: format.day(day) })}
         </Notice>
       ))}
-      <Violations template={amendment.template} violations={amendment.violations} />
       <p>
         {t("council.propose.signs", {
           institution: institutionName(institution),

@@ -12,7 +12,7 @@ export interface Setting {
 }
 
 /** A value that violates a condition of its template. */
-export interface Violation extends Setting {
+interface Violation extends Setting {
   condition: string;
 }
 
@@ -59,7 +59,7 @@ function Limits({ setting: key, condition }: { setting: string; condition: strin
   return <p>{t(`council.origin.${which}`, { least, most })}</p>;
 }
 
-export function Violations(props: { template: string; violations: Violation[] }) {
+function Violations(props: { template: string; violations: Violation[] }) {
   return (
     <>
       {props.violations.map((one) => {

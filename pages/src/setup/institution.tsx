@@ -5,7 +5,7 @@ import { NotFound, OthersData, Refused, WebCryptoSigner } from "concordat";
 import { ArgsSchema } from "concordat/proto/rules";
 import { useState } from "preact/hooks";
 import { askMotions, headingOf } from "../council/motion";
-import { type Setting, Settings, type Violation, Violations } from "../council/provenance";
+import { type Setting, Settings } from "../council/provenance";
 import { DeploymentRule } from "../council/rule";
 import { KeyFileField } from "../entry/key-file-field";
 import { attributesOf, bytesOfKey, heldKeys } from "../entry/registry";
@@ -36,7 +36,6 @@ interface Report {
   contract: string;
   manager: string;
   settings: Setting[];
-  violations: Violation[];
 }
 
 async function render(application: Application) {
@@ -206,7 +205,6 @@ export function Institution({ path }: { path: string[] }) {
       {(rendered) => (
         <>
           <Card title={t("setup.review")}>
-            <Violations template={TEMPLATE} violations={rendered.violations} />
             <Settings template={TEMPLATE} settings={rendered.settings} />
           </Card>
           <UpToDate works={[{}]}>

@@ -135,9 +135,16 @@ def walk_templates(bench, release):
         names = {name: f"{prefix}.{name}" for name in imports(path)}
         return {"uses": names} if names else {}
 
+    # Level 6 refuses the frozen reminders of these; only their unedited files are exempt.
+    refused = [path for path in paths if path.stem == "tax" and release.name in ("0.2", "0.3")]
     for path in paths:
-        bench.run("contract", "deploy",
-                  new(bench, str(path), f"{prefix}.{name_of(path)}", **uses(path)))
+        source = new(bench, str(path), f"{prefix}.{name_of(path)}", **uses(path))
+        bench.run("contract", "deploy", source, code=int(path in refused))
+    for path in refused:
+        bench.run("contract", "new", "tax", "--effective", FUTURE, "--offline", "--replaces",
+                  f"{bench.folder}/{prefix}.{name_of(path)}.rules", "--force",
+                  "--out", f"{bench.folder}/next-tax.rules")
+    paths = [path for path in paths if path not in refused]
     for path in reversed(paths):  # so that each still reads the contracts of that release
         name, label = f"{prefix}.{name_of(path)}", f"{path.stem} of {release.name}"
         change, value = a_change(bench, path)

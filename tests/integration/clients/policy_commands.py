@@ -92,7 +92,8 @@ def own_contract(bench):
     bench.run("proposal", "new", "contract", rules)
     equal(bench.json("contract", "get", "town.library")["policy"],
           POLICY.replace("version 1", "version 2"), "a version without a policy keeps the last one")
-    closed = write(bench, "closed.access", 'access 2 for version 2\nonly "no" on table fine\n')
+    bench.raise_to_current()
+    closed = write(bench, "closed.access", 'access 3 for version 2\nsecret "no" on table loan\n')
     bench.run("contract", "set-policy", "town.library", closed)
     third = LIBRARY.replace("1 effective 2020-01-01", "3 effective 2020-01-01 replaces 2")
     write(bench, "library.rules", third)
@@ -103,7 +104,7 @@ def own_contract(bench):
     opened = write(bench, "open.access", "access 1 for version 3\n")
     said = bench.run("proposal", "new", "contract", rules, "--policy", opened, *key(bench, "ville"))
     for text in said.stderr, bench.run("proposal", "show", "7", "--lang", "en").stdout:
-        check("readers that version 3 may add" in text and "table fine" in text,
+        check("readers that version 3 may add" in text and "table loan" in text,
               "proposer and voters learn what an explicit policy opens")
 
 

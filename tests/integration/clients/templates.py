@@ -82,7 +82,9 @@ def community(bench):
 
 
 def warnings(bench):
-    number = propose(bench, new(bench, f"{RELEASED}/tax.rules", "town.tax",
+    unlimited = write(bench, "lax.rules", (CONTRACTS / "released/0.4/tax.rules").read_text("utf-8"))
+    write(bench, "lax.conditions", "penalty >= 0 pct\n")
+    number = propose(bench, new(bench, unlimited, "town.tax",
                                 parties={"controller": "tax.office"}, terms={"penalty": "200 %"}))
     origin, text = show(bench, number)
     check("without a second person" in text, "voters see merged signatures")
@@ -155,20 +157,20 @@ def new_term(bench):
     vote(bench, *numbers)
     equal(upgrade(bench, template), (["current"], []), "and which is proposed only once")
     wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
-    equal(upgrade(bench, "community", *wrong, "--strict", effective="2024-03-01", code=1),
-          (["failed"], []), "--strict proposes no value outside the template's limits")
+    equal(upgrade(bench, "community", *wrong, effective="2024-03-01", code=1),
+          (["failed"], []), "no value outside the template's limits is proposed")
 
 
 def delivered_file(bench):
     """Release 0.4's file was deployed as it is."""
-    def said(template="community"):
+    def said(template="community", code=0):
         return bench.run("proposal", "new", "upgrades", template, "--effective=2024-03-01",
-                         "--dry-run").stderr
+                         "--dry-run", code=code).stderr
 
     bench.run("contract", "deploy", f"{CONTRACTS}/released/0.4/community.rules")
-    warning = said()
+    error = said(code=1)
     check(re.search(r"solar.community is not upgraded.*`concordat proposal new contract "
-                    r"\S+/contracts/community.rules`", warning), "it is named with its command")
+                    r"\S+/contracts/community.rules`", error), "it is named with its command")
     check("solar.community" not in said("transfer"), "but not for another template")
     for folder in "released/0.5", "released/0.6", ".":  # an upgrade cannot skip a version
         vote(bench, propose(bench, f"{CONTRACTS}/{folder}/community.rules"))

@@ -156,6 +156,9 @@ def rights(bench: Any) -> None:
           "the serving party signs and reads, however the pending version is laid out")
     check(f"applies from {month(3)}" in open_notes(2).stderr and not reads("bob"),
           "a pending version's policy adds no reader")
+    closed = write(bench, "closed.access", 'access 2 for version 1\nonly "Closed" on table note\n')
+    check("would end on" in bench.run("contract", "set-policy", "club", closed, code=1).stderr,
+          "a restriction that the pending version would lift is refused")
     check("ends when" in open_notes(1).stderr and reads("bob"), "today's policy can still be set")
 
 

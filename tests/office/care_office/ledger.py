@@ -29,7 +29,7 @@ SETTINGS: dict[str, dict[str, Any]] = {
     "care": {"name": CARE, "parties": {"office": OFFICE, "city": CITY, "payer": PAYER},
              "terms": {"carer_weeks": CARER_WEEKS}, "uses": USES | {"documents.care": DOCUMENTS}},
     "care-recovery": {"name": RECOVERY, "parties": {"office": OFFICE, "city": CITY, "payer": PAYER},
-                      "uses": USES | {"care.pgb": CARE}},
+                      "terms": {"free_part": "1.5 pct"}, "uses": USES | {"care.pgb": CARE}},
 }
 WITH_OFFICE = [template for template in SETTINGS if "office" in SETTINGS[template]["parties"]]
 

@@ -10,6 +10,7 @@ from retention.cast import (AUDITOR, CITY, CONTRACTS, COURT, CUSTODIANS, DOCUMEN
                             RECOVERY, REGISTERS, REGISTRAR, REVIEWER, SECOND_REVIEWER, TAX,
                             TREASURY, VILLAGE, YEARS_KEPT)
 from town import Role
+from sample_settings import with_samples
 
 TEMPLATES = Path(harness.ROOT, "contracts")
 FIRST_DAY = f"{FIRST_YEAR}-01-01"
@@ -76,6 +77,7 @@ class Institutions:
 
     def deploy(self, name, template, settings):
         path = self.town.folder / f"{name}.yaml"
+        settings = with_samples(self.templates / f"{template}.rules", settings)
         write_settings(path, settings | {"name": name, "effective": FIRST_DAY})
         source = path.with_suffix(".rules")
         self.town.council.run("contract", "new", self.templates / f"{template}.rules", "--settings",

@@ -15,6 +15,7 @@ import play_bank
 import unregistered_list
 from banking import clerk
 from banking.bank import Bank
+from sample_settings import with_samples
 
 CONTRACT = "city.tax"
 CLI = f"{town.BUILD}/cli/concordat"
@@ -210,7 +211,7 @@ class Nodes(Ledger):
         source = place.folder / "tax.rules"
         settings = {"name": CONTRACT, "parties": ROLES, "terms": {"smallest_direct_debit": "5 EUR"}}
         place.council.run("contract", "new", template, "--out", source, "--settings",
-                          self.write("yaml", settings))
+                          self.write("yaml", with_samples(template, settings)))
         place.council.run("contract", "deploy", source)
 
     def write_people(self):

@@ -383,7 +383,7 @@ def test_include_replaces_the_copy_of_release_0_4():
 
 
 def test_a_rendered_contract_has_no_source_to_edit():
-    write("s.yaml", "name: c.d\n")
+    write("s.yaml", "name: c.d\nparties: {city: a, deputy: b}\n")
     run("new", "trigger", "--settings", "s.yaml", "--out", "o.rules")
     assert "Edit the source" not in read("o.rules")
     equal(run("check", "o.rules").stderr, "")
@@ -405,7 +405,7 @@ def test_moved_tests_are_no_change():
     write("a.rules", PLAIN.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))
     write("a.tests/a.test", paying("pays"))
     assert "tests that are" not in run("check", "a.rules", "--against", "old.rules").stdout
-    write("s.yaml", "name: c.d\n")
+    write("s.yaml", "name: c.d\nparties: {office: a}\n")
     run("new", "transfer", "--settings", "s.yaml", "--out", "o.rules")
     released = (CONTRACTS / "released/0.4/transfer.rules").read_bytes()
     has(read("o.rules"), f"Template SHA-256: {hashlib.sha256(released).hexdigest()}")

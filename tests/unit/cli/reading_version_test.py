@@ -8,6 +8,9 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "lib"))
+from sample_settings import with_samples  # noqa: E402
+
 CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
 WITH_PUBLIC_EVENTS = {"documents"}  # anybody may verify a document
 LATE_OBJECTION = '''given claim["c"] = { agreement: "a", budget: "b", from: date("2026-01-01"), \
@@ -60,15 +63,16 @@ def column(entries: list[Any], key: str, value: str) -> dict[str, Any]:
     return {entry[key]: entry[value] for entry in entries}
 
 
-def render(folder: Path, template: str, terms: str) -> Path:
+def render(folder: Path, template: str, **given: dict[str, Any]) -> Path:
     settings, out = folder / f"{template}.yaml", folder / f"{template}.rules"
-    settings.write_text(f"name: our.{template}\neffective: 2026-01-01\nterms: {terms}\n")
+    common = {"name": f"our.{template}", "effective": "2026-01-01"}
+    settings.write_text(json.dumps(with_samples(template, common | given)))
     run("new", template, "--settings", settings, "--out", out, "--offline")
     return out
 
 
 def test_objection_weeks(folder: Path) -> None:
-    care = render(folder, "care", "{objection_weeks: 4}")
+    care = render(folder, "care", terms={"objection_weeks": 4})
     assert "Within 4 weeks of a decision" in run("show", care, "--text", "--lang", "en")
     assert "Binnen 4 weken" in run("show", care, "--text", "--lang", "nl")
     refusal = run("try", care, stdin=LATE_OBJECTION)
@@ -107,7 +111,7 @@ def test_upgrade_scope(folder: Path) -> None:
 
 
 def test_merged_signers(folder: Path) -> None:
-    tax = render(folder, "tax", "{}\nparties: {office: our.office, controller: our.office}")
+    tax = render(folder, "tax", parties={"office": "our.office", "controller": "our.office"})
     german = reading(tax, lang="de")
     [warning] = german["warnings"]
     assert "„Steuer herabsetzen“" in warning and "_" not in warning, warning
@@ -117,7 +121,7 @@ def test_merged_signers(folder: Path) -> None:
 
 
 def test_example(folder: Path) -> None:
-    tax = reading(render(folder, "tax", "{reminder_fee: 9.50 EUR}"), lang="fr")
+    tax = reading(render(folder, "tax", terms={"reminder_fee": "9.50 EUR"}), lang="fr")
     settings = column(tax["settings"], "label", "value")
     assert settings["Délai de paiement"] == "45 jours", settings
     assert column(tax["roles"], "label", "value")["Service des impôts"] == "tax.office"

@@ -11,6 +11,7 @@ import care_scheme
 import harness
 from care_scheme import DIFFERENCES, steps
 from harness import check, equal
+from sample_settings import with_samples
 
 RELEASED = os.path.join(harness.ROOT, "contracts", "released", "0.4")
 STAFF = "party,name,iban\ntown.payer,Payer,NL69TEST0000000001\ntown.north,North,\n"
@@ -273,8 +274,8 @@ def one_round_creates_it(bench):
 
 def a_later_tax_gets_its_roles(bench, scheme):
     def write_tax(name, **settings):
-        path = write(scheme, f"{name}.yaml", json.dumps(settings | {
-            "name": f"town.{name}", "parties": {"office": "treasury", "controller": "audit"}}))
+        path = write(scheme, f"{name}.yaml", json.dumps(with_samples("tax", settings | {
+            "name": f"town.{name}", "parties": {"office": "treasury", "controller": "audit"}})))
         return bench.run("contract", "new", "tax", "--settings", path, "--out",
                          os.path.join(scheme.folder, f"{name}.rules")).stderr
 
