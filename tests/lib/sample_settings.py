@@ -19,6 +19,7 @@ def with_samples(template: str | Path, settings: dict[str, Any]) -> dict[str, An
         return settings
     roles = dict(re.findall(r'(?m)^party (\w+) *= "(.*?)"(?!.*if omitted)', source))
     currency = settings.get("measures", {}).get("EUR", "EUR")
-    rates = {term: value.replace("EUR", currency) for term, value in RATES.get(path.stem, {}).items()}
+    rates = {term: value.replace("EUR", currency)
+             for term, value in RATES.get(path.stem, {}).items()}
     return settings | {"parties": roles | settings.get("parties", {}),
                        "terms": rates | settings.get("terms", {})}

@@ -41,7 +41,8 @@ class Comparison:
         self.contract = Contract(text)
 
     def product(self, command: str, *files: Path | str) -> list[str]:
-        words = [self.concordat, "contract", command, *map(str, [self.folder / "text.rules", *files])]
+        source = self.folder / "text.rules"
+        words = [self.concordat, "contract", command, *map(str, [source, *files])]
         done = subprocess.run(words, capture_output=True, check=False)
         if done.returncode:
             raise Difference(f"{command} exits with {done.returncode}: {done.stderr.decode()}")
@@ -63,7 +64,8 @@ class Comparison:
             # The frozen texts have tests that move time back.
             level = ["--level=5"] if name.startswith("tests/vectors/rules/") else []
             # Optional lines are comments to the language.
-            plain = (line for line in self.product("test", *level) if "with" not in json.loads(line))
+            lines = self.product("test", *level)
+            plain = (line for line in lines if "with" not in json.loads(line))
             self.same("test", plain, (example.run() for example in examples))
         return [example.lines for example in examples if example.lines]
 
