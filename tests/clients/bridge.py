@@ -135,7 +135,7 @@ def disorder(town):
     town.delivered("p0", "duplicated and swapped messages trigger")
     town.recorded("p0", 8)
     sent = town.bench.lines("ledger", "watch", "--contract", CONTRACT, "--action", "count",
-                            profile=town.bench.role(CITY))
+                            profile=f"{town.folder}/{GATEWAY}/profile.json")
     values = {one["args"]["value"] for one in sent if one.get("args")}
     check(0 in values and COUNTS[0] not in values, "no request has a count below `least`")
     log = town.bridge.log()

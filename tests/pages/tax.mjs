@@ -15,7 +15,7 @@ import { play } from "./stage.mjs";
 const HOME = "#/cases/taxes.annecy";
 const REFERENCE = "RF86 TF10 01";
 const FRENCH = { lang: "fr" };
-const ROLL = "N° de l’avis;Contribuable;Base d’imposition (€)\r\nOM-1;annecy.c2001;1 500,00\r\n";
+const ROLL = "N° de l’avis;Contribuable;Base d’imposition (€)\r\nOM-1;annecy.sci;1 500,00\r\n";
 const BANK = `
 import datetime, sys, play_bank
 bank = play_bank.Bank(play_bank.iban("FR", 1))
@@ -144,7 +144,7 @@ async function post(stage, office) {
   await office.sees("letters.unwritten");
   await office.press("letters.write.notice");
   await office.getByRole("cell", { name: "OM-2" }).waitFor();
-  await office.sees("OM-1: incomplet"); // the list lacks its payer
+  await office.sees("OM-1: incomplet"); // the list lacks its payer's address
   await office.sees("letters.unwritten.help", { count: 1 });
   await step(stage, office, "tax-letters");
   assert.match(await printed(office, "letters.print"), /OM-2.*85,00.*TF-1001.*Surface mesurée/); // as corrected
@@ -207,6 +207,8 @@ async function roll(stage, office) {
   });
   stage.ok("both reviews of a new rate show the one that applies until then");
 
+  const listed = stage.scratch("sci.csv", "party,name\nannecy.sci,SCI du Lac\n");
+  await stage.run("directory", "store", "taxes.annecy", listed, "--merge", "--owner", "annecy.fisc");
   await office.go(HOME);
   await office.press("tax:event.import");
   await office.upload("tax:arg.list", stage.scratch("rôle.csv", ROLL));
