@@ -86,7 +86,7 @@ static void warn_of_few_officers(struct run *r, const struct file_funder *funder
     }
 }
 
-/* These two roles read about all funders' clients, so a funder has them only if the file says so. */
+/* The court reads about all funders' clients, so a funder is it only if the file says so. */
 static err check_shared_roles(struct run *r)
 {
     const char *court = r->roles[ROLE_COURT];

@@ -233,8 +233,8 @@ static err survey_versions(struct planner *p, int32_t day, struct survey *ret)
     return err_ok();
 }
 
-/* A new release applies from the first day, so that it reaches open claims and earlier months. Other
- * changes begin today, or with a version that is still to come. */
+/* A new release applies from the first day, so that it reaches open claims and earlier months.
+ * Other changes begin today, or with a version that is still to come. */
 static err choose_first_day(struct planner *p, const char **ret)
 {
     struct run *r = p->run;

@@ -5,8 +5,8 @@
 
 #include "apps/care/corrections/casebook.h"
 
-/* Sets `reason` of each selected claim's draft and split. It stays NULL if the request was erased or
- * pruned. Fails with DENIED, TIMEOUT or INVALID. */
+/* Sets `reason` of each selected claim's draft and split. It stays NULL if the request was erased
+ * or pruned. Fails with DENIED, TIMEOUT or INVALID. */
 err grounds_read(struct casebook *book) ERR_MUST_USE;
 
 #endif

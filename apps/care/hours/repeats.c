@@ -76,7 +76,7 @@ static bool may_correct(const struct repeats *r, const struct period *p)
             continue;
         }
         if (r->options->corrects && old->is_reviewed && has_cut_day(old)) {
-            find_left_out(
+            find_warning(
                 r->findings, &p->days[i]->at, claim_name(p),
                 "a review has refused hours of this day, so the claim is not judged "
                 "again; to correct its other days, enter only the hours that were allowed");
@@ -130,8 +130,8 @@ static void decide_filing(const struct repeats *r, struct period *p, const struc
                      "again");
         findings_suggest(r->findings, "replace", NULL);
     } else if (now->is_late && r->options->replaces) {
-        find_left_out(r->findings, at, claim_name(p),
-                      "this claim is late with these dates, and is not filed again");
+        find_warning(r->findings, at, claim_name(p),
+                     "this claim is late with these dates, and is not filed again");
     }
 }
 
