@@ -15,10 +15,12 @@ OFFICE, PAYER = "rijnstad.office", "rijnstad.payer"
 SETUP = r"""
 concordat() { echo "$*" >>commands.log; command concordat "$@"; }
 bank_executes() { PYTHONPATH=$ROOT/tests/lib python3 -B -c '
-import csv, sys, play_bank
+import csv, datetime, sys, play_bank
 bank = play_bank.Bank(next(csv.DictReader(open("staff.csv")))["iban"], "nl")
+[batch] = bank.read(sys.argv[1])
+bank.book_batch(datetime.date.today(), batch.payments)
 with open("transfers.csv", "w") as file:
-    csv.writer(file).writerows((one.iban, -one.cents) for one in bank.take(sys.argv[1]))
+    csv.writer(file).writerows((one.iban, -one.cents) for one in batch.payments)
 bank.write("statement.xml")' "$@"; }
 payment_is_booked() { cp commands.log counted.log; }
 note_position() { command concordat status --json --profile ville/profile.json >>positions.jsonl; }
