@@ -31,6 +31,7 @@ SETTINGS: dict[str, dict[str, Any]] = {
     "care-recovery": {"name": RECOVERY, "parties": {"office": OFFICE, "city": CITY, "payer": PAYER},
                       "terms": {"free_part": "1.5 pct"}, "uses": USES | {"care.pgb": CARE}},
 }
+HOLDS_TEXT = Path(__file__).resolve().parents[3] / "contracts/holds.rules"  # the others read it
 WITH_OFFICE = [template for template in SETTINGS if "office" in SETTINGS[template]["parties"]]
 
 Row = dict[str, Any]

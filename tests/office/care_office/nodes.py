@@ -21,6 +21,7 @@ class Nodes(ledger.Ledger):
     def deploy(self, rendered: Path) -> None:
         for party in ledger.OFFICE, ledger.CITY, ledger.COURT, ledger.AUDITOR, PAYER:
             self.role(party)
+        self.town.council.run("contract", "deploy", ledger.HOLDS_TEXT)
         for template in ledger.SETTINGS:
             self.town.council.run("proposal", "new", "contract", rendered / f"{template}.rules")
 

@@ -27,6 +27,7 @@ class Offline(ledger.Ledger):
         self.booked: set[str] = set()  # the bank's references
         for step in range(2, level + 1):
             self.ask({"raise": step})
+        self.ask({"deploy": str(ledger.HOLDS_TEXT)})
         for template in ledger.SETTINGS:
             self.ask({"deploy": str(rendered / f"{template}.rules")})
 

@@ -282,10 +282,10 @@ def renumbered_agreement(o):
     """Client 3's agreement is entered again under another number, and so are its hours."""
     o.send(OFFICE, DOCUMENTS, o.agreement(3, id="a3b"))
     rows = [("Agreement", "Date", "Hours"), ("a3b", o.day(5), 1), ("a3b", o.day(6), 3)]
-    check(f"already claimed in a3/1/1, first on {o.day(6)}" in o.enter(rows, code=2).stderr,
+    check(f"already claimed in a3/1/1, first on {o.day(6)}" in o.enter(rows, code=1).stderr,
           "the import refuses the day that her caregiver was paid for")
     o.send(OFFICER, CARE, ("submit", dict(
-        agreement_id="a3b", budget_id="b3", no=1, attempt=1, since=o.day(5), before=o.second,
+        agreement_id="a3b", budget_id="b3", no=1, attempt=1, since=o.first, before=o.second,
         handed_over=o.second, received=o.second,
         lines=[dict(day=o.day(6), minutes=180, rate="20 EUR/h", care="personal_care")])))
     confirm = "care", "confirm", CARE, "--agreement=a3b", "--dry-run"
