@@ -98,8 +98,6 @@ class Community:
                                 party=MANAGER)
         incomplete = sorted({issue["meter"] for line in drafts.splitlines()
                              for issue in json.loads(line)["readings"]})
-        if incomplete:
-            self.story.detail(f"{period}: {len(incomplete)} meters lack readings, and are excused")
         self.story.run("community", "close", CONTRACT, period,
                        *(f"--excuse={meter}" for meter in incomplete), party=MANAGER)
         output = self.story.run("invoice", "write", CONTRACT, period,
@@ -108,7 +106,8 @@ class Community:
         buyers = [bill for bill in bills if bill["bought"]]
         total = Decimal(sum(bill["bought_gross_cents"] for bill in buyers)) / 100
         self.story.step(f"Bill {period}: {len(buyers)} invoices for {total:.2f} EUR, and "
-                        f"{sum(len(bill['sold']) for bill in bills)} credit notes for producers")
+                        f"{sum(len(bill['sold']) for bill in bills)} credit notes for producers"
+                        + (f"; {len(incomplete)} meters with gaps" if incomplete else ""))
         for bill in buyers:
             self.invoices.setdefault(bill["party"], []).extend(bill["bought"])
         if buyers:
