@@ -134,7 +134,11 @@ export function actionsOf(
     </>
   );
   const adjustments = [
-    adjustment("write_off", ["vat_rate", "may_owe", "additional"], isPositive(open) ? open : undefined),
+    adjustment(
+      "write_off",
+      ["vat_rate", "may_owe", "additional"],
+      isPositive(open) ? open : undefined,
+    ),
     adjustment("opening", ["vat_rate", "may_owe"]),
     action(t("member.adjust"), () => <OtherAdjustment {...member} />),
   ];
