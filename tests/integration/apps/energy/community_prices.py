@@ -163,8 +163,9 @@ def calendar(c):
 def years_ahead(c):
     for price, doubted in ("120", True), ("0.12", True), ("12", False):
         flat = f"Schedule;Band;Price (ct/kWh);From;To\nflat;all;{price};00:00;24:00\n"
-        said = c.prices(flat, "--from=2090-01", "--through=2090-01", "--dry-run").stderr
-        equal("check their unit" in said, doubted, f"a notice about {price} ct/kWh")
+        said = c.prices(flat, "--from=2090-01", "--through=2090-01", "--dry-run",
+                        code=2 * doubted).stderr
+        equal("check their unit" in said, doubted, f"a refusal of {price} ct/kWh")
     named = CALENDAR.replace("night", '"été ""2"" bis"')
     months = json.loads(c.prices(named, "--from=2090-01", "--json").stdout)["schedules"]
     equal(months[-1]["month"], "2091-12", "a calendar is written through the following year")

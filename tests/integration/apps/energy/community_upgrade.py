@@ -38,8 +38,11 @@ def issued(c, table):
 
 
 def close(c, day):
+    """Release 0.6 has no excuses, and needs none."""
+    has_excuses = "--excuse" in c.bench.run("community", "close", "--help").stdout
+    excuses = excuse_all(c.bench.run, c.name) if has_excuses else []
     return c.bench.json("community", "close", c.name, f"{day:%Y-%m}",
-                        *excuse_all(c.bench.run, c.name), profile=c.profiles[ORGANISER])
+                        *excuses, profile=c.profiles[ORGANISER])
 
 
 def finish_june(c):
