@@ -248,7 +248,7 @@ static err check_rate(struct member_trial *t, const struct import_row *row, cons
         find_fault(&m->findings, &row->at, bytes_text(rate),
                    "this VAT rate is below 1 percent; for 20 percent, write 20");
     }
-    if (millionths > 0 && has_reason) {
+    if (millionths > 0 && json_get_text_or_null(row->extra, "vat_exemption") != NULL) {
         find_fault(&m->findings, &row->at, bytes_text(rate),
                    "this meter has a reason for an exemption, but VAT is charged; enter the rate "
                    "0, or empty 'VAT exemption'");
