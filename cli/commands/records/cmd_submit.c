@@ -185,12 +185,12 @@ static bool is_undone(struct session *s, const struct event *event)
 }
 
 /* A governance request's outcome reads like an action that was taken just now. */
-static void report_repeated(struct session *s, const struct event *event, uint64_t decided_ns)
+static void report_repeated(struct session *s, const struct body *body, uint64_t decided_ns)
 {
     char time[SHOW_TIME_SIZE];
     show_time(decided_ns, time);
     (void)fflush(stdout);
-    (is_undone(s, event) ? report_error : report_warning)(
+    (body->event_count > 0 && is_undone(s, &body->events[0]) ? report_error : report_warning)(
         "nothing was done now: this request was already decided at %s, and that is the outcome "
         "shown. To do the same again, write and sign a new one",
         time);
@@ -214,7 +214,7 @@ static void report(struct session *s, const struct body *body, const struct subm
     }
     if (r->duplicate && r->outcome_count > 0 &&
         bytes_equal(r->outcomes[0].contract, bytes_text("ledger"))) {
-        report_repeated(s, &body->events[0], r->time_ns);
+        report_repeated(s, body, r->time_ns);
     }
     int outcome = request_code(r);
     *code = outcome > *code ? outcome : *code;
