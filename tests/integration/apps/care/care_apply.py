@@ -214,8 +214,9 @@ def deploy_release(bench, old):
             {"name": name, "effective": "2024-01-01", "zone": "Europe/Amsterdam",
              "parties": parties, "uses": reads}))
         source = os.path.join(old.folder, template + ".rules")
+        limit = [f"--uses=care.pgb={old.care}"] * (template == "care-recovery")
         bench.run("contract", "new", os.path.join(RELEASED, template + ".rules"), "--settings",
-                  settings, "--out", source)
+                  settings, "--out", source, *limit, code=1)  # it does not read registry.holds
         bench.run("contract", "deploy", source)
 
 
