@@ -78,7 +78,7 @@ class Seller(Community):
         self.by_operator = shares == "operator"
         self.bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{self.name}.yaml").write_text(
-            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+            f"name: {self.contract}\nterms: {{window_months: 120, keep_readings_years: 10}}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,01",
                  "--effective=2022-10-01", "--price=0,12", "--shares", shares, "--monthly-fee",
                  self.monthly_fee / 100, "--surplus-price", self.surplus_price / 100)

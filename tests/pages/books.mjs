@@ -65,7 +65,7 @@ async function open(page, name) {
 
 async function setUp(stage) {
   await stage.party(MANAGER);
-  const yaml = `name: ${CONTRACT}\nterms: {window_months: 1200}\n`;
+  const yaml = `name: ${CONTRACT}\nterms: {window_months: 120, keep_readings_years: 10}\n`;
   const settings = stage.scratch("hill/hill.yaml", yaml);
   const terms = ["--country=AT", "--effective=2022-10-01", "--price=0.12", "--fee=0"];
   await stage.run("community", "new", "hill", "--no-key", "--dir", dirname(settings), ...terms);

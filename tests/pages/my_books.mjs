@@ -61,7 +61,7 @@ async function enter(ledger, as, contract, event, all, size = 100) {
 }
 
 async function startCommunity(stage, ledger, name, made, used) {
-  const terms = { window_months: 1400, energy_price: "0.13 EUR/kWh" };
+  const terms = { window_months: 120, keep_readings_years: 10, energy_price: "0.13 EUR/kWh" };
   await deployCommunity(stage, { name, effective: "2025-01-01", parties: { organiser: OFFICE, grid: GRID }, terms });
   await enter(ledger, OFFICE, name, "admit", [
     ...made.map((owner) => ({ owner, meter: meterOf(owner, "made"), price: "0.1 EUR/kWh" })),

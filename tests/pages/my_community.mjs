@@ -27,7 +27,8 @@ function sender(ledger) {
 
 async function setUp(stage) {
   await stage.party(MANAGER);
-  const settings = stage.scratch("quay/quay.yaml", `name: ${CONTRACT}\nterms: {window_months: 1200}\n`);
+  const settings = stage.scratch("quay/quay.yaml",
+    `name: ${CONTRACT}\nterms: {window_months: 120, keep_readings_years: 10}\n`);
   const terms = ["--country=FR", `--effective=${MONTH}`, "--price=0.12", "--fee=0", "--monthly-fee=2"];
   await stage.run("community", "new", "quay", "--no-key", "--dir", dirname(settings), ...terms);
   await stage.run("contract", "deploy", join(dirname(settings), "quay.rules"));

@@ -82,7 +82,8 @@ async function apply(stage) {
 /** Only a settings file can keep 2022 open for corrections. */
 async function setUp(stage) {
   await stage.party(MANAGER);
-  const settings = stage.scratch("lyon/lyon.yaml", `name: ${CONTRACT}\nterms: {window_months: 1200}\n`);
+  const settings = stage.scratch("lyon/lyon.yaml",
+    `name: ${CONTRACT}\nterms: {window_months: 120, keep_readings_years: 10}\n`);
   const terms = ["--country=FR", "--effective=2022-10-01", "--vat=0", "--fee=0", "--monthly-fee=2"];
   const seller = ["--template=community", "--seller=producers", `--exemption=${EXEMPT}`];
   await stage.run("community", "new", "lyon", "--no-key", "--dir", dirname(settings), ...terms, ...seller);

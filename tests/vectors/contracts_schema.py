@@ -28,16 +28,13 @@ EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
 # Corrections of wrong amounts have made these events larger. The upgrade guide names the numbers.
 EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                for variant in ("", " with the optional lines")
-               for contract, what in [("community", "520 forget_member instead of 521"),
-                                      ("community", "421 correct instead of 430"),
-                                      ("community", "934 adjust instead of 1374"),
+               for contract, what in [("community", "421 correct instead of 430"),
                                       ("care", "679 bank_returned instead of 1069"),
                                       ("care", "680 bank_withdraw instead of 1072"),
                                       ("care", "176 confirm_split instead of 204")]}
 EXCEPTIONS |= {"0.5/care-recovery.rules: one request holds 715 charge_recovery instead of 716"}
-EXCEPTIONS |= {f"0.5/{contract}.rules with the optional lines: one request holds {what}"
-               for contract, what in [("community", "129 sweep_member instead of 130"),
-                                      ("mandates", "3343 sweep_death instead of 3424")]}
+EXCEPTIONS |= {"0.5/mandates.rules with the optional lines: one request holds "
+               "3343 sweep_death instead of 3424"}
 EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds {what}"
                for release, withdrawn, received in [("0.5", 4096, 778), ("0.6", 757, 763)]
                for variant, own in [("", "1643 write_off instead of 1644"),
@@ -65,6 +62,8 @@ LOWERED = {"care.rules": {"confirm": 700, "correct_claim": 750, "forget_claim": 
                           **dict.fromkeys(["sweep_claim", "sweep_credit", "sweep_daily",
                                            "sweep_monthly", "sweep_overpaid", "sweep_timesheet"],
                                           200)},
+           "community.rules": {"adjust": 120, "forget_member": 500, "sweep_adjustment": 160,
+                               "sweep_member": 120},
            "documents.rules": {"agree": 3000, "change": 450, "enter_agreement": 2500}}
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]

@@ -432,9 +432,9 @@ err output_finish(struct document_output *o)
             o->no_font.count, o->no_font.first);
     }
     if (o->no_email.count > 0) {
-        report_warning("documents without a valid e-mail address: %zu, the first for %s; "
-                       "send their PDF files by post",
-                       o->no_email.count, o->no_email.first);
+        report_note("documents without a valid e-mail address: %zu, the first for %s; "
+                    "send their PDF files by post",
+                    o->no_email.count, o->no_email.first);
     }
     return err_ok();
 }

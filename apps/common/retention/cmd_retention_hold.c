@@ -279,7 +279,7 @@ const struct command RETENTION_HOLD = {
     "PARTY",
     1,
     1,
-    "Place a legal hold, which keeps a person's rows, files and history\n\n"
+    "Place a legal hold, which keeps a person's rows and history\n\n"
     "The hold goes into the register of holds, where only you read it. It exits with 1\n"
     "if a contract does not read the register. Until a ledger has the register, each\n"
     "contract gets a hold of its own, which she can read. It is safe to run this again.",

@@ -48,7 +48,7 @@ class Operation:
         self.run("community", "new", "lyon", "--country=FR",
                  "--seller=producers", "--title=Soleil des Tisseurs", f"--zone={self.zone}",
                  f"--effective={self.month}", f"--fee={sites.FEE}", "--surplus-price=0",
-                 f"--monthly-fee={sites.MONTHLY_FEE}", "--no-key", "--strict", "--dir", home)
+                 f"--monthly-fee={sites.MONTHLY_FEE}", "--no-key", "--dir", home)
         self.story.run("contract", "deploy", home / "lyon.rules")
 
     def admit(self) -> None:

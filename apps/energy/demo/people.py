@@ -1,6 +1,7 @@
 """Invented names, addresses and bank accounts for the meters of both energy demos."""
 import csv
 from collections.abc import Sequence
+from datetime import date
 from pathlib import Path
 
 Row = dict[str, str]
@@ -14,6 +15,7 @@ STREETS = ["rue Haute", "chemin des Vignes", "place du Marché", "rue du Moulin"
            "route de Millau", "rue des Caves"]
 ROOFS = ["Ferme", "Atelier", "Fromagerie", "Garage", "Scierie", "Auberge"]
 CREDITOR_ID = "FR72ZZZ123456"
+SIGNED = f"{date.today().year - 1}-01-15"  # a mandate lapses after 36 months without a debit
 
 
 def iban(number: int) -> str:
@@ -26,7 +28,7 @@ def person(number: int, name: str) -> Row:
     return {"name": name, "street": f"{number % 89 + 1} {STREETS[number % len(STREETS)]}",
             "postcode": "12250", "city": "Roquefort", "country": "FR",
             "email": f"contact{number}@roquefort.example", "iban": iban(number),
-            "mandate": f"ROQ-{number:04d}", "signed": "2020-01-15"}
+            "mandate": f"ROQ-{number:04d}", "signed": SIGNED}
 
 
 def business(number: int, name: str) -> Row:

@@ -11,6 +11,7 @@ from typing import Any
 
 import contract_versions
 import harness
+import unregistered_list
 from bank_desk import OWN, Desk, ordered
 from bank_files import edit, left, move_account
 from harness import check, equal
@@ -124,7 +125,7 @@ def missing_file(club: Club) -> None:
     batch = club.order("--only=collect")["batches"][0]["batch"]
     club.go(2)
     move_account(club, "bob", 7)
-    club.store()
+    unregistered_list.replace(club.people, club.folder.parent, CLUB, OWN)
     club.command("bank", "withdraw", CLUB, batch, "bob", "--reason=AC04")
 
     def method(profile: str) -> str:

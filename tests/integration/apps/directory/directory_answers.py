@@ -76,7 +76,9 @@ def unregistered_list(office: Office, terms: Terms) -> None:
     said = office.run("directory", "store", SOLAR, office.file).stderr
     check(f"{kept.name} has errors" in said, "a damaged file of her successor does not stop her")
     shutil.copy2(intact, kept)
-    equal(office.paid()["roof"], new, "her successor's list does")
+    check("roof" not in office.paid(), "the changed account waits")
+    terms.wait(6)
+    equal(office.paid()["roof"], new, "and is then paid")
 
     office.run("directory", "forget", "leaver", "--contract", SOLAR)
     check(not office.holds(b"Leaver"), "an erasure rewrites only her successor's file")

@@ -140,7 +140,8 @@ def replaced_rows(bench):
     for options in (["--dry-run"], [], ["--dry-run"]):
         said = charge(rows, *options)["stderr"]
         check("line 4 replaces line 3" in said and "changes nothing" in said
-              and said.count("replaces") == 1 and "separate" not in said, "replaced rows are named")
+              and said.partition('{"findings"')[0].count("replaces") == 1
+              and "separate" not in said, "replaced rows are named")
     check("line 6 replaces line 2" in charge(rows + "club.m1;Key;9\n")["stderr"],
           "also one that was recorded before")
     said = importer(bench, "club", "pledge")("amount\n5\n5\n7\n")["stderr"]

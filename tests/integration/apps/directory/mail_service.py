@@ -188,6 +188,11 @@ def configuration(mail: Mail) -> None:
     equal(mail.once(), [], "the first run announces no old rows")
 
 
+def excuses(story: Story) -> list[str]:
+    rows = story.run("row", "list", SOLAR, "member", "--json", party=MANAGER).splitlines()
+    return [f"--excuse={json.loads(row)['key'][0]}" for row in rows]
+
+
 def issue_invoices(story: Story) -> dict[str, bytes]:
     """Their files, by address."""
     month, out = care.month(story, -1), story.folder / "bills"
@@ -195,7 +200,7 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
         f"{n};Fee;30.00\n" for n in range(1, MEMBERS + 1)))
     story.run("request", "import", SOLAR, fees, "--event=charge",
               f"--arg=period={month}", party=MANAGER)
-    story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
+    story.run("community", "close", SOLAR, f"{month:%Y-%m}", *excuses(story), party=MANAGER)
     write = ["invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out, "--json"]
     story.run("contract", "pause", SOLAR)
     profile = story.folder / f"as-{MANAGER}/profile.json"
@@ -306,7 +311,8 @@ def paid_together(mail: Mail) -> None:
     for event, args in events.items():
         story.run("submit", SOLAR, event, "--as", MANAGER,
                   *(f"--arg={name}={value}" for name, value in args.items()), party=MANAGER)
-    story.run("community", "close", SOLAR, f"{month:%Y-%m}", "--member", buyer, party=MANAGER)
+    story.run("community", "close", SOLAR, f"{month:%Y-%m}", "--member", buyer, *excuses(story),
+              party=MANAGER)
     story.run("invoice", "write", SOLAR, f"{month:%Y-%m}", "--member", buyer,
               "--out", story.folder / "bills", party=MANAGER)
     (story.folder / "directory/.backup").touch()

@@ -37,7 +37,7 @@ class Operation(Seller):
         super().__init__(bench, name, {})
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{name}.yaml").write_text(
-            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+            f"name: {self.contract}\nterms: {{window_months: 120, keep_readings_years: 10}}\n")
         self.run("community", "new", name, "--dir", self.home, "--country=FR", "--price=0.14",
                  "--fee=0", "--effective=2022-10-01", "--shares=ledger", *options)
         self.approve("ville")

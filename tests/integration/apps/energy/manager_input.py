@@ -232,8 +232,8 @@ def thousands(town):
           "also within a list")
     equal(said("submit", "fee=2.50 EUR", "energy=2.500 kWh"), "", "not for a finer measure")
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')
-    check("e.jsonl:2: warning" in town.run("submit", "hill.club", "east", "--as", OFFICE,
-                                           "--events", events).stderr, "a file's line is named")
+    done = town.run("submit", "hill.club", "east", "--as", OFFICE, "--events", events)
+    check(f"warning: {events}:2: " in done.stderr, "a file's line is named")
     done = town.admit("hill.club", "who;fee\nclub.c;1.200\n", "--event", "east", code=2)
     check("list.csv:2: '1.200'" in done.stderr and "--decimal" in done.stderr,
           "a list's is refused")

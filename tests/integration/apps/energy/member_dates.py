@@ -30,7 +30,7 @@ class Office(Seller):
         self.by_operator = "--shares=operator" in options
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / f"{name}.yaml").write_text(
-            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+            f"name: {self.contract}\nterms: {{window_months: 120, keep_readings_years: 10}}\n")
         self.run("community", "new", name, "--dir", self.home, "--country=AT",
                  "--effective=2023-01-01", *options)
         if deploy:

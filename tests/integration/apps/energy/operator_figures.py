@@ -69,7 +69,8 @@ class Operation(Community):
 def set_up(bench):
     c = Operation(bench, "lyon", None)
     bench.run("party", "write-profile", c.manager, "--dir", str(c.home))
-    c.write("lyon.yaml", f"name: {c.contract}\nterms: {{window_months: 1200}}\n")
+    c.write("lyon.yaml",
+            f"name: {c.contract}\nterms: {{window_months: 120, keep_readings_years: 10}}\n")
     c.run("community", "new", c.name, "--dir", c.home, "--country=FR", "--fee=0",
           "--effective=2022-09-01", "--price=0.14", "--surplus-price=0")
     c.approve("ville")
@@ -91,13 +92,9 @@ def meter_numbers(c):
     equal(c.admit()["admitted"], 0, "the list without decimals has the same meters")
     c.write_list(lambda number: number[1:] + ",00")
     equal(c.admit()["admitted"], 0, "so has the list with other decimals and no leading zeros")
-    for ending in "", ".0":
-        c.write_list(lambda number, ending=ending: number + ending)
-        done = c.run("request", "import", c.contract, c.list, "--event=admit", "--json",
-                     "--as", c.manager, "--out", c.home / f"requests{ending}.jsonl")
-        equal([event["args"]["meter"] for event in json.loads(done.stdout)["preview"]],
-              [meter["party"] for meter in report["meters"]],
-              f"`request import` names the same meters, with the ending '{ending}'")
+    done = c.run("request", "import", c.contract, c.list, "--event=admit", "--json",
+                 "--as", c.manager, code=1)
+    equal(json.loads(done.stdout)["accepted"], 0, "`request import` admits none of them again")
 
 
 def separate_files(c):

@@ -89,7 +89,8 @@ def mistyped_price(bench):
          "--monthly-fee=1", "--profile", bench.role("enedis")], stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False).stdout
     last = said.splitlines()[-1]
-    check("warning" in last, f"the output ends with the warning: {last}")
+    check("violates" in last and not Path(bench.folder, "bach/bach.rules").exists(),
+          f"the output ends with the refusal: {last}")
 
 
 def settings_of_solar(bench):

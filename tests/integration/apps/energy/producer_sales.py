@@ -42,7 +42,7 @@ class Lyon(Community):
     def set_up(self):
         self.bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         (self.home / "lyon.yaml").write_text(
-            f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+            f"name: {self.contract}\nterms: {{window_months: 120, keep_readings_years: 10}}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=AT", "--fee=0,005",
                  f"--effective={OCTOBER}", "--price=0,12", "--surplus-price=0")
         self.approve("ville")

@@ -78,7 +78,8 @@ class Operation(Seller):
         by_time = (1, 9) if seller == "community" else (9,)
         self.curves: dict[int, Curve] = {}
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
-        self.write(f"{self.name}.yaml", f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
+        self.write(f"{self.name}.yaml", f"name: {self.contract}\n"
+                   "terms: {window_months: 120, keep_readings_years: 10}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=FR", "--fee=0",
                  f"--effective={self.month}-01", "--shares=ledger",
                  "--seller", seller)

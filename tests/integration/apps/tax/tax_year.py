@@ -401,6 +401,9 @@ def failed_debits(city):
     equal(city.dues(OMAR, OMAR)["TF-9"][0][1], str(batch.day + datetime.timedelta(14)),
           "he has 14 days from the return")
 
+    # No export orders a debit from somebody who was asked to transfer.
+    city.story.submit(OFFICE, TAX, "bank_order", batch="THIRD", way="collect",
+                      due=debit_day("11-03"), whom=["TF-9"])
     _, batch = order("11-03")
     city.go(f"{batch.day:%m-%d}")
     (city.work / "report.xml").write_text(play_bank.status_report(batch, "10", "AM04"))
@@ -408,7 +411,7 @@ def failed_debits(city):
     check("TF-9" not in debited(),
           "nor is he debited on top after a rejection for lack of funds on the due date")
 
-    again = debit_day("11-10")  # no export would order it so soon
+    again = debit_day("11-10")
     city.story.submit(OFFICE, TAX, "bank_order", batch="AGAIN", way="collect", due=again,
                       whom=["TF-9"])
     (city.work / "report.xml").write_text(

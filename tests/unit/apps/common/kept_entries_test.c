@@ -42,22 +42,23 @@ static err prune(const char *floor)
     struct expired_entries expired = {.law = &law, .folder = &folder};
     assert_true(rules_day_parse(bytes_text(floor), &expired.floor));
     err e = expired_entries_find(&expired);
-    e = failed(e) ? e : expired_entries_delete(&expired);
+    e = failed(e) ? e : expired_decisions_delete(&expired);
     expired_entries_done(&expired);
     return e;
 }
 
-static void pruning_keeps_what_is_not_before_the_floor(void **state)
+static void pruning_keeps_entries_and_their_decisions(void **state)
 {
     json_t *file = NULL;
-    put("{\"version\":1,\"decisions\":[{\"day\":\"2019-12-31\"},{\"day\":\"2020-01-01\"}],"
+    put("{\"version\":1,\"decisions\":[{\"day\":\"2019-06-30\"},"
+        "{\"day\":\"2019-12-31\"},{\"day\":\"2020-01-01\"}],"
         "\"statements\":[" STATEMENT(ENTRY("2018-05-01")) "," STATEMENT(
             ENTRY("2020-03-01") "," ENTRY("2019-12-31") "," ENTRY("2020-01-01")) "]}");
     assert_false(failed(prune("2020-01-01")));
     assert_false(failed(kept_entries_load(&folder, &file, &why)));
-    assert_string_equal(kept_entries_oldest(file), "2020-01-01");
-    assert_int_equal(json_array_size(json_object_get(file, "statements")), 1);
-    assert_int_equal(json_array_size(json_object_get(file, "decisions")), 1);
+    assert_string_equal(kept_entries_oldest(file), "2018-05-01");
+    assert_int_equal(json_array_size(json_object_get(file, "statements")), 2);
+    assert_int_equal(json_array_size(json_object_get(file, "decisions")), 2);
     json_decref(file);
 }
 
@@ -189,7 +190,7 @@ static void an_erasure_replaces_only_the_ids_that_name_her(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pruning_keeps_what_is_not_before_the_floor),
+        cmocka_unit_test(pruning_keeps_entries_and_their_decisions),
         cmocka_unit_test(a_later_version_is_not_overwritten),
         cmocka_unit_test(a_name_raises_a_doubt_and_proves_nothing),
         cmocka_unit_test(an_id_with_her_name_raises_a_doubt),
