@@ -10,6 +10,7 @@ import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
 import { DayWarning, Figures, Signing } from "pages/bank/orders";
 import { bankSteps, isToOrder, isTooEarly } from "pages/bank/tasks";
 import { figuresOf } from "pages/bank/waiting";
+import { loadSite } from "pages/shell/site";
 import { visit } from "pages/shell/visit";
 import { UserError } from "pages/shell/words";
 import { draw, figuresIn, loadedWith, propsWith, textOf } from "./screen.mjs";
@@ -120,7 +121,7 @@ test("the clerk is warned of another day than the announced one", () => {
   const warning = (due) => textOf(draw(DayWarning, { proposal, due }));
   assert.match(warning(YESTERDAY), /but this file is for 14 May 2026/);
   assert.equal(warning(TODAY), "");
-  assert.match(warning(TOMORROW), /but this file is for 16 May 2026\. $/);
+  assert.match(warning(TOMORROW), /but this file is for 16 May 2026\.$/);
 });
 
 test("debits are to be ordered unless there are none, or their announced day has a file", () => {

@@ -20,12 +20,11 @@ function shown(language, format, ...values) {
   return translated.replace(/\s/g, " ");
 }
 
-test("a warning loses its prefix", () => {
-  const format = "warning: %s is no longer in office; %s now signs the bank orders";
+test("a message is shown in the reader's language", () => {
+  const format = "%s is no longer in office; %s now signs the bank orders";
   assert.match(shown("en", format, "ann", "bob"), /^ann is no longer in office; bob now/);
   assert.match(shown("fr", format, "ann", "bob"), /^ann n’est plus en fonction ; bob signe/);
-  assert.equal(shown("fr", "warning: %s", "nothing was booked"), "rien n’a été comptabilisé");
-  assert.equal(shown("en", "warning: an unknown message"), "an unknown message");
+  assert.equal(shown("en", "an unknown message"), "an unknown message");
 });
 
 test("a percent sign counts as an argument", () => {

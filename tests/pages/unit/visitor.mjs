@@ -31,7 +31,7 @@ export async function signInAs(party, { tables = {}, balances = {}, ...calls } =
     },
     balance: async (...account) => balance(...account),
     balances: async (accounts) => accounts.map((account) => balance(...account)),
-    status: async () => ({ clockNs: 0n, level: 5 }),
+    status: async () => ({ clockNs: 0n, level: 6 }),
     ...calls,
   };
   const schemas = async () => [schemaWith(...Object.keys(tables))];
