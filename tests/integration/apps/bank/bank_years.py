@@ -11,7 +11,6 @@ from typing import Any
 
 import contract_versions
 import harness
-import unregistered_list
 from bank_desk import OWN, Desk, ordered
 from bank_files import edit, left, move_account
 from harness import check, equal
@@ -124,8 +123,9 @@ def missing_file(club: Club) -> None:
     shutil.copy(key, bench.json("party", "write-profile", "bob", "--dir", home)["key"])
     batch = club.order("--only=collect")["batches"][0]["batch"]
     club.go(2)
+    bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
     move_account(club, "bob", 7)
-    unregistered_list.replace(club.people, club.folder.parent, CLUB, OWN)
+    club.store()
     club.command("bank", "withdraw", CLUB, batch, "bob", "--reason=AC04")
 
     def method(profile: str) -> str:

@@ -12,12 +12,12 @@ from directory_office import MEMBERS, Office
 from harness import check, equal
 from wall_clock import Clock
 
-SUCCESSOR, GUARDIAN, COURT, DAYS_AGO = "next.organiser", "aunt", "enedis", 30
+SUCCESSOR, GUARDIAN, COURT, DAYS_AGO = "next.organiser", "aunt", "enedis", 54
 CHECKER, THIRD = "auditor", "third.organiser"
 
 
 class Terms:
-    """Hands the organiser's role over every other day, from a month ago on."""
+    """Hands the organiser's role over every other day, from DAYS_AGO on."""
 
     def __init__(self, office: Office, clock: Clock) -> None:
         self.office, self.clock, self.count, self.idle_days = office, clock, 0, 0
@@ -148,6 +148,7 @@ def registered_list(office: Office, terms: Terms) -> None:
         dispute()
         terms.hand_over(returning)
         office.store()
+        terms.wait(6)  # for the accounts that have changed since her last term
         equal(set(MEMBERS) - set(office.paid()), {"roof"},
               f"a dispute made under {successor} counts when {returning} returns")
         equal(dispute("--withdraw"), "payable", "until its author withdraws it")

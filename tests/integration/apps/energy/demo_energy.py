@@ -30,6 +30,8 @@ bank = play_bank.Bank(next(csv.DictReader(open("members.csv")))["iban"])
 for path in sys.argv[1:]:
     bank.take(path)
 bank.write("statement.xml")' DD*.xml "$@"; }
+# This bank books on the due day, which has not come yet.
+no_warning() { ! grep '^concordat: warning: ' "$OUTPUT" | grep -v 'dated in the future'; }
 """
 
 

@@ -253,7 +253,8 @@ static void records_become_text_and_findings(void **state)
     expect_messages(
         "plain\n\n\036{\"text\":\".lists/a\",\"line\":3}\n\036{", false,
         "plain\n\nconcordat: .lists/a\n\036{",
-        "[{\"text\":\"plain\"},{\"text\":\".lists/a\",\"line\":3},{\"text\":\"\\u001E{\"}]");
+        "[{\"text\":\"plain\",\"severity\":\"error\"},{\"text\":\".lists/a\",\"line\":3},"
+        "{\"text\":\"\\u001E{\",\"severity\":\"error\"}]");
 }
 
 static void findings_are_redacted(void **state)
@@ -261,7 +262,7 @@ static void findings_are_redacted(void **state)
     (void)state;
     expect_messages("\036{\"text\":\"Ann\\nLee\",\"file\":\".lists/a.csv\"}\n"
                     "kept\n.lists/a.csv:4: 'Bob'",
-                    true, "kept\n", "[{\"text\":\"kept\"}]");
+                    true, "kept\n", "[{\"text\":\"kept\",\"severity\":\"error\"}]");
 }
 
 int main(void)
