@@ -78,7 +78,7 @@ def listed_nodes(folder: Folder) -> list[dict[str, Any]]:
     tables = [json.loads(folder.concordat("node", "list", "--json"))]
     if any(view.has("next/head.key.pub") for view in (folder.first, folder.second())):
         tables += [ask_named(folder, node["name"]) for node in tables[0]["nodes"]]
-    return list(max(tables, key=lambda table: table.get("height", 0))["nodes"])
+    return list(max(tables, key=lambda table: int(table.get("height", 0)))["nodes"])
 
 
 def ask(folder: Folder) -> Ledger | None:

@@ -54,9 +54,12 @@ def deploy_registers(bench):
 def export_orders(bench, said, code):
     """As the tax office does, whose contract every fixture has."""
     folder = Path(bench.folder, "lists")
-    people = Path(bench.folder, "people.csv")
+    # Copied into place, because storing needs the owner's key, which no fixture has.
+    people = folder / TAX / "tax.collector.csv"
+    for made in folder, people.parent:
+        made.mkdir(0o700, exist_ok=True)
+    people.touch(0o600)
     people.write_text(f"party;name;iban\ntax.collector;Tax office;{play_bank.iban('FR', 1)}\n")
-    bench.run("directory", "store", TAX, people, "--owner=tax.collector", "--directory", folder)
     due = datetime.date.fromtimestamp(said["made"]) + datetime.timedelta(14)
     return bench.run("bank", "export", TAX, "--directory", folder, f"--due={due}", "--dry-run",
                      code=code)

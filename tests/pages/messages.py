@@ -66,7 +66,8 @@ def main():
             problems.append(f"{path.relative_to(ROOT)}: --{option} needs findings_suggest")
         for text, call, index in found:
             texts.append(text)
-            is_finding = call in ("find_fault", "find_left_out", "find_warning", "find_note") and index == 3
+            is_finding = index == 3 and call in ("find_fault", "find_left_out", "find_warning",
+                                                 "find_note")
             if is_finding and is_prose(text) and text not in known:
                 problems.append(f"{path.relative_to(ROOT)}: not translated: {text}")
     translated = (ROOT / "pages/messages/care-scheme.tsv").read_text()

@@ -76,7 +76,8 @@ def switching_on(bench, club):
     upgrade(bench, club, "2024-02-01")
     upgrade(bench, club, "2024-03-01", "--settings", write(bench, "t.yaml", "title: Ours"))
     contract, = schedule(bench, "club")["contracts"]
-    equal((contract["version"], contract["register"]), (3, "registry.holds"), "upgrades add and keep it")
+    equal((contract["version"], contract["register"]), (3, "registry.holds"),
+          "upgrades add and keep it")
     said = bench.run("contract", "restore", "club", "1", "--dry-run").stderr
     check("reads registry.holds, and the restored rules do not" in said, "a restoration warns")
 

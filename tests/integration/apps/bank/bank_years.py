@@ -3,7 +3,6 @@ import datetime
 import json
 import os
 import pty
-import re
 import shutil
 import subprocess
 from pathlib import Path
