@@ -157,7 +157,7 @@ export class Tax extends Office {
       zone: "Europe/Paris",
       effective: newYear,
       parties: { office: OFFICE, collector: OFFICE, bank: OFFICE, council: COUNCIL, controller: CONTROLLER },
-      terms: { days_to_pay: DAYS_TO_PAY },
+      terms: { days_to_pay: DAYS_TO_PAY, reminder_fee: "8.00 EUR", penalty: "10 pct" },
     });
     const parties = [OFFICE, ...this.accounts.map(({ party }) => party)];
     const list = this.csv(this.listRows().map((row, at) => ({ party: parties[at], ...row })));
