@@ -65,7 +65,7 @@ _Noreturn void compile_fail(struct compile *c, uint32_t token, const char *fmt, 
 _Noreturn void compile_fail_at(struct compile *c, size_t offset, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Sets the line around an octet of the text, and its number and column. */
+/* Sets the line around a byte of the text, and its number and column. */
 void compile_locate(struct bytes text, size_t offset, struct rules_diag *d);
 
 /* Zeroed memory of the program; a contract that needs too much ends the compilation. */

@@ -28,7 +28,7 @@ void compile_locate(struct bytes text, size_t offset, struct rules_diag *d)
     }
     d->column = 1;
     for (size_t i = begin; i < offset; i++) {
-        d->column += (text.data[i] & 0xC0) != 0x80; /* continuation octets of UTF-8 */
+        d->column += (text.data[i] & 0xC0) != 0x80; /* continuation bytes of UTF-8 */
     }
     size_t size = end - begin;
     size_t room = sizeof d->source - 1;
