@@ -36,7 +36,8 @@
       "read policies; proposals that follow each other; votes that name their content")            \
     X(6, "0.7.0", false,                                                                           \
       "legal holds stop erasures and prunings; a version keeps its predecessor's read policy; "    \
-      "revocations end all that a key allowed; contracts of up to 512 KiB")
+      "revocations end all that a key allowed; a contract that would charge a wrong amount, or "   \
+      "a policy that a posting defeats, is rejected; contracts of up to 512 KiB")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

@@ -44,6 +44,7 @@ class Scheme:
         if len(self.funders) > 1:
             self.settings["board"] = f"{name}.board"
         self.settings.update(settings)
+        self.settings.setdefault("terms", {}).setdefault("care-recovery", {"free_part": "1.5 pct"})
         os.makedirs(self.folder, exist_ok=True)
 
     @property

@@ -1,4 +1,4 @@
-"""Raises a ledger of tests/compat to level 4, and prunes it."""
+"""Raises a ledger of tests/compat to the current level, and prunes it."""
 import time
 
 import backups
@@ -38,10 +38,7 @@ class Fixture:
 
     def raise_level(self):
         self.pay()  # waits for a leader
-        for level in range(self.bench.json("status", code=(0, 1))["level"] + 1, 5):
-            wait_for(lambda: self.bench.run("upgrade", "raise", str(level),
-                                            code=(0, 1)), f"level {level}",
-                     lambda done: done.returncode == 0)
+        self.bench.raise_to_current()
 
 
 def prune(fixture):

@@ -425,6 +425,8 @@ async function signSettings(page, settings, count, shot) {
   await page.press("community.check_again");
 }
 
+const SCHEME_TERMS = { "care-recovery": { free_part: "1.5 pct" } };
+
 async function settings(north) {
   const officers = Object.fromEntries(Object.keys(OFFICERS).map((party) => [party, dayOf(12)]));
   await workList(north);
@@ -436,6 +438,7 @@ async function settings(north) {
       [OFFICE]: { attests: [] }, [CITY]: { attests: [] },
       [NORTH]: { attests: ["guardian"], officers: { ...officers, "north.o4": dayOf(24) } },
     },
+    terms: SCHEME_TERMS,
     rates: { Wmo: { informal: [`17 EUR/h from ${dayOf(-12)}`, `25 EUR/h from ${dayOf(2)}`] } },
   }, 1, "27-settings");
   await north.sees("care.settings.none");
@@ -465,7 +468,7 @@ async function oneFunder() {
   const [funder, one, two] = ["office", "o1", "o2"].map((name) => `solo.${name}`);
   for (const party of [funder, one, two]) await stage.party(party);
   ledger = await stage.ledger(PAYER); // with their keys
-  const file = { name: "solo", zone: ZONE, effective: dayOf(-12), laws: ["Wlz", "Wmo"], payer: PAYER, funders: { [funder]: { officers: { [one]: dayOf(12) } } } };
+  const file = { name: "solo", zone: ZONE, effective: dayOf(-12), laws: ["Wlz", "Wmo"], payer: PAYER, terms: SCHEME_TERMS, funders: { [funder]: { officers: { [one]: dayOf(12) } } } };
   const apply = () => stage.run("care", "apply", stage.scratch("solo.yaml", JSON.stringify(file)));
   await apply().catch(apply); // entitlements begin today, and midnight may have come between
   const office = await open(funder, "en", "#/care/in/solo.care/settings");

@@ -47,7 +47,8 @@ def certificates() -> None:
 
 
 def documents() -> None:
-    """Thirty years of quarterly wordings and pauses; only the 51st act in a year is refused."""
+    """Thirty years of an agreement's quarterly wordings, and of pauses of a document that no funder
+    has approved; only the 51st act in a year is refused."""
     lines: list[dict[str, Any]] = []
 
     def add(event: str, by: str, day: str, **args: Any) -> None:
@@ -59,11 +60,12 @@ def documents() -> None:
         add("register", "anna", day, no=no, type="agreement", seal=f"{no:064x}", since=day)
         add("agree", "zorgkantoor.midden", day, no=no, holder="anna", caregiver="bob", since=day,
             kind="formal", rate="20 EUR/h", functions=["care"], top_up=False)
+        add("register", "anna", day, id="B", no=no, type="agreement", seal=f"b{no:063x}", since=day)
         for what in "suspend", "resume":
-            add("change", "anna", day, no=no, what=what, from_day=day, reason="request")
+            add("change", "anna", day, id="B", no=no, what=what, from_day=day, reason="request")
     day = "2060-01-01"
     for what in ["suspend", "resume"] * 25 + ["suspend", "revoke"]:
-        add("change", "anna", day, no=120, what=what, from_day=day, reason="request")
+        add("change", "anna", day, id="B", no=120, what=what, from_day=day, reason="request")
     assert play_lines("documents", lines, refused=1)[-2]["outcome"]["why"] == "too many acts"
 
 

@@ -85,6 +85,8 @@ static void put_example(const char *name, struct buf *out)
                "    carer_weeks: 6  # after the period, to hand over the hours\n"
                "    holder_weeks: 4  # after that, to file them\n"
                "    carer_may_file: false\n"
+               "  care-recovery:\n"
+               "    free_part: 1.5 pct  # of a year's budget, needs no justification\n"
                "  documents:\n"
                "    back_weeks: 8  # how far back an agreement may begin\n\n"
                "# The institution that runs `care apply` first creates the staff's keys. To leave "

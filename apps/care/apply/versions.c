@@ -157,6 +157,12 @@ static err add_version(struct planner *p, const struct template_build *built,
                         (int)strcspn(built->compiled.missing_measures, "\n"),
                         built->compiled.missing_measures);
     }
+    if (built->missing[0] != '\0') {
+        return err_fail(&r->session->why, ERR_INVALID,
+                        "%s has no default for %s; check the current rule, and give it under "
+                        "`terms` for %s, as a file from `concordat care new` does",
+                        p->name, built->missing, p->in.from.source.name);
+    }
     if (built->violations != NULL) {
         return err_fail(&r->session->why, ERR_INVALID, "%s: %s", p->name,
                         violation_text(built->violations, &r->arena));

@@ -34,4 +34,5 @@ rates:
 people: [people.csv]
 terms:
   care: {carer_weeks: 10, holder_weeks: 4, carer_may_file: false}
+  care-recovery: {free_part: 1.5 pct}
   documents: {back_weeks: 16}

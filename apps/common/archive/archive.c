@@ -54,9 +54,7 @@ err archive_begin(const struct archive_request *request, struct archive *ret)
     if (access(path, X_OK) != 0 && errno == EACCES) {
         ret->unreadable = true;
         ret->unwritable = true;
-        report_warning("the archive is not used, so a reprint may differ: no permission for %s; "
-                       "name another folder with --directory",
-                       path);
+        (void)err_fail(&ret->lock_failure, ERR_DENIED, "no permission for %s", path);
     }
     TRY(law_predecessors(request->law, bytes_text(request->issuer), &earlier));
     for (size_t i = 0; i < earlier.count; i++) {
@@ -83,18 +81,20 @@ void archive_entry_done(struct archive_entry *entry)
 
 bool archive_lock(struct archive *a)
 {
-    struct folder *folder = a->request.folder;
-    struct errtext why;
-    if (a->unwritable || !failed(folder_lock(folder, &why))) {
-        return !a->unwritable;
+    a->unwritable = a->unwritable || failed(folder_lock(a->request.folder, &a->lock_failure));
+    return !a->unwritable;
+}
+
+err archive_check_writable(struct archive *a)
+{
+    if (!a->as_issuer || archive_lock(a)) {
+        return err_ok();
     }
-    a->unwritable = true;
-    if (a->as_issuer) {
-        report_warning("documents are not archived, so a reprint may differ: %s; %s", why.text,
-                       folder->in_job ? "ask the gateway's operator"
-                                      : "name another folder with --directory");
-    }
-    return false;
+    return err_fail(&a->request.law->session->why, ERR_IO,
+                    "no document is issued, because it could not be archived: %s; %s",
+                    a->lock_failure.text,
+                    a->request.folder->in_job ? "ask the gateway's operator"
+                                              : "name another folder with --directory");
 }
 
 static void set_found(struct archive_entry *entry, uint32_t revision, json_t *record)

@@ -29,6 +29,7 @@ struct archive {
     bool as_issuer; /* the profile acts for her. Others may only get their own documents */
     /* Private. */
     bool unreadable, unwritable;
+    struct errtext lock_failure; /* why it is unwritable */
     bool unpaused;  /* as checked before the first document was issued */
     json_t *owners; /* the issuer, then her predecessors */
     json_t *unsealed;
@@ -81,8 +82,12 @@ err archive_was_issued(struct archive *a, const struct archive_id *id, bool *ret
 err archive_content(struct archive *a, const struct archive_entry *entry,
                     struct buf *ret) ERR_MUST_USE;
 
-/* Locks the folder. False if that is impossible, with one warning in a run. */
+/* Locks the folder. False if that is impossible. */
 bool archive_lock(struct archive *a);
+
+/* Fails with IO if the issuer herself cannot lock the folder, because she would send an original
+ * that nobody keeps. Anybody else only gets a copy. */
+err archive_check_writable(struct archive *a) ERR_MUST_USE;
 
 struct archive_file {
     const char *extension; /* "pdf", "xml" */

@@ -65,9 +65,10 @@ err returning_owner_check(const struct list_in_force *list)
     }
     for (size_t i = 1; i < list->line.count; i++) {
         if (is_of_term_before(list, list->line.parties[i])) {
-            report_warning("this people list is from an earlier term of %s; ask %s for changed "
-                           "accounts, and store the list again",
-                           list->stored.owner, list->line.parties[i]);
+            return err_fail(&list->stored.law->session->why, ERR_CONFLICT,
+                            "this people list is from an earlier term of %s; ask %s for changed "
+                            "accounts, and store the list again with `concordat directory store`",
+                            list->stored.owner, list->line.parties[i]);
         }
     }
     return err_ok();

@@ -369,7 +369,7 @@ bool issuing_is_unconfirmed(const struct issuing *run, const char *party)
     return run->list.found && issuer_list_account(&run->list, party).state != ACCOUNT_PAYABLE;
 }
 
-void issuing_decide(struct issuing *run, struct issuing_plan *plan)
+err issuing_decide(struct issuing *run, struct issuing_plan *plan)
 {
     const struct issuer_list *list = &run->list;
     const bool unconfirmed = plan->payee != NULL && issuing_is_unconfirmed(run, plan->payee);
@@ -382,13 +382,16 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
             note(run, unconfirmed && run->request.reissue ? ISSUING_UNCONFIRMED : ISSUING_OUTDATED,
                  plan);
         }
-        return;
+        return err_ok();
+    }
+    if (may_issue) {
+        TRY(archive_check_writable(&run->archive));
     }
     plan->replaced_on = may_issue && plan->entry.revision > 0 ? run->today : 0;
     if (may_issue && archive_lock(&run->archive)) {
         plan->action = ISSUING_ISSUE;
         defer_interrupt(run);
-        return;
+        return err_ok();
     }
     /* Without her row, nothing tells whether she pays by direct debit. */
     plan->no_payment =
@@ -397,6 +400,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     if (unconfirmed || (list->found && !plan->complete)) {
         note(run, unconfirmed ? ISSUING_UNCONFIRMED : ISSUING_INCOMPLETE, plan);
     }
+    return err_ok();
 }
 
 static err render(struct issuing *run, const struct issuing_plan *plan, const struct document *d,

@@ -120,7 +120,8 @@ err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_
 /* Whether the party's changed account is waiting or disputed. */
 bool issuing_is_unconfirmed(const struct issuing *run, const char *party);
 
-void issuing_decide(struct issuing *run, struct issuing_plan *plan);
+/* Fails with IO if the issuer could not archive a new document. */
+err issuing_decide(struct issuing *run, struct issuing_plan *plan) ERR_MUST_USE;
 
 /* Whether issuing_complete will set d->pdf to the archived file. */
 bool issuing_reprints_file(const struct issuing_plan *plan, const struct document *d);

@@ -230,7 +230,7 @@ err letters_begin(struct letters *l, const struct letter *letter)
                         letter->id.kind, letter->id.number);
     }
     TRY(save_details(l, letter));
-    issuing_decide(&l->issuing, plan);
+    TRY(issuing_decide(&l->issuing, plan));
     details_contact((struct details){plan->details.listed, true}, "sender", &sender);
     details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
     document_init(d, &(struct locale){plan->language, &l->arena}, &sender, &recipient);

@@ -243,7 +243,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     plan->complete = invoice_checks_pass(in);
     plan->premature = in->unfinished;
     plan->payee = invoice_issuer(in)->party;
-    issuing_decide(run, plan);
+    TRY(issuing_decide(run, plan));
     in->archived = plan->action == ISSUING_REPRINT;
     if (in->archived) {
         copy_listed((struct details){plan->details.listed, true}, in, a);

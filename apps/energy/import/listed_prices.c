@@ -137,9 +137,9 @@ static err normalize(const struct dated_meter *meter, int32_t day, json_t *value
     }
     if (by_time && json_object_del(value, "consumer_price") == 0 && day != CIVIL_DAY_MAX &&
         json_object_get(meter->cells, "schedule") == NULL) {
-        find_warning(&m->findings, NULL, bytes_text(meter->meter),
-                     "these meters follow a schedule, so their consumer price is NOT applied; to "
-                     "end the schedule, add an empty column 'Schedule'");
+        find_fault(&m->findings, &meter->at, session_text(meter->number),
+                   "this meter follows a schedule, so its consumer price would have no effect; "
+                   "empty the cell or, to end the schedule, add an empty column 'Schedule'");
     }
     return err_ok();
 }

@@ -27,9 +27,10 @@ struct held_meter {
     const char *name, *owner;
     const char *price;  /* a producer's, which every admission must repeat; else NULL */
     const char *number; /* NULL: unknown */
-    const char *prices; /* its recorded prices as text, for a notice */
+    const char *prices; /* its recorded prices as text, for a message */
     const char *coming_price, *last_price, *last_price_day; /* a producer's recorded ones */
     bool recorded, cancelled, has_dated_price;
+    bool lists_price_day;
     bool fails_alone; /* as one of its rows does */
     size_t row_count; /* in the list */
     struct place at;
@@ -295,6 +296,7 @@ static err read_row(struct comparison *c, struct import_row *row)
     meter->owner = json_get_text_or_null(row->args, "owner");
     meter->price = json_get_text_or_null(row->args, "price");
     meter->number = json_get_text_or_null(row->extra, "number");
+    meter->lists_price_day = json_get_text_or_null(row->extra, "price_since") != NULL;
     (void)map_put(&c->listed_owners, session_text(meter->owner), meter);
     if (meter->number != NULL) {
         add_holder(c, meter);
@@ -449,22 +451,23 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
     }
 }
 
-/* Prices belong to a meter's name, so a corrected number starts without the earlier ones. */
+/* Prices belong to a meter's name, so a corrected number starts without the earlier ones. A row
+ * with a day in 'Price since' states its own. */
 static void check_lost_prices(struct comparison *c, const struct held_meter *old)
 {
     for (const struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
-        if (meter->recorded || strcmp(meter->owner, old->owner) != 0 ||
+        if (meter->recorded || meter->lists_price_day || strcmp(meter->owner, old->owner) != 0 ||
             (meter->price == NULL) != (old->price == NULL)) {
             continue;
         }
         for (size_t i = 0; i < meter->after.count; i++) {
             if (spans_overlap(old->before, meter->after.items[i]) &&
                 !spans_overlap(old->after, meter->after.items[i])) {
-                find_warning(&c->import->findings, &meter->at, bytes_of(NULL, 0),
-                             "the meter that this row replaces had these prices: %s. They are not "
-                             "taken over; before you close, import the list once for each of them, "
-                             "oldest first, with its day in 'Price since'",
-                             old->prices);
+                find_fault(&c->import->findings, &meter->at, bytes_of(NULL, 0),
+                           "the meter that this row replaces had these prices, which would be "
+                           "lost: %s. Import the list once for each of them, oldest first, with "
+                           "its day in 'Price since'",
+                           old->prices);
                 break;
             }
         }

@@ -65,14 +65,11 @@ static void take_heading(struct tabular *s, const struct row *row, struct value_
     }
     bool doubtful_symbol; /* "mWh", which --unit may decide */
     (void)words_unit(text, &doubtful_symbol);
-    if (is_overridden(s) && stated.exponent == 0 && !stated.mismatch &&
-        (unit != NULL || doubtful_symbol)) {
-        const struct unit *given = unit_read(bytes_text(s->take->options->unit));
-        if (unit != given) {
-            report_unused(s, &at, text, given);
-        }
-    } else if (unit == NULL || (v->unit != NULL && v->unit != unit) ||
-               (is_overridden(s) && unit != unit_read(bytes_text(s->take->options->unit)))) {
+    if (is_overridden(s) && stated.exponent == 0 && !stated.mismatch && doubtful_symbol) {
+        return;
+    }
+    if (unit == NULL || (v->unit != NULL && v->unit != unit) ||
+        (is_overridden(s) && unit != unit_read(bytes_text(s->take->options->unit)))) {
         report_conflict(s, &at, text);
     } else {
         v->unit = unit;

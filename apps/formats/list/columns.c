@@ -358,8 +358,9 @@ static void report_unread_term(const struct list *l, const struct member_term *t
                                struct bytes heading)
 {
     if (term->needs != NULL && strcmp(term->needs, "schedule") == 0) {
-        find_warning(l->findings, NULL, heading,
-                     "these columns are NOT applied without a column 'Schedule'");
+        find_fault(l->findings, NULL, heading,
+                   "these columns have no effect without a column 'Schedule'; add it, or remove "
+                   "them");
     } else if (term->needs != NULL) {
         find_warning(l->findings, NULL, heading,
                      "these columns are NOT applied without a day; if they are an allocation key, "

@@ -110,6 +110,7 @@ class Institutions:
         templates = {template: name for name, (template, _, _) in CONTRACTS.items() if name != TAX}
         terms = {template: {"keep_years": YEARS_KEPT} for template in templates}
         terms["mandates"]["longest_years"] = 2
+        terms["care-recovery"]["free_part"] = "1.5 pct"
         path = self.town.folder / "scheme.yaml"
         write_settings(path, {
             "name": "town", "zone": "Europe/Amsterdam", "effective": SCHEME_DAY,

@@ -396,7 +396,10 @@ static err read_state(struct bank_export *x)
                                             .registered = b->holders.source.registered,
                                             .issuing = x->options->writes};
     TRY(archive_begin(&request, &x->archive));
-    x->keeps_plans = x->options->writes && x->archive.as_issuer && archive_lock(&x->archive);
+    x->keeps_plans = x->options->writes && x->archive.as_issuer;
+    if (x->keeps_plans) {
+        TRY(archive_check_writable(&x->archive));
+    }
     const int32_t first = x->options->due < x->options->today ? x->options->due : x->options->today;
     if (b->schema.who_is_party) { /* orders for bills cannot be looked up by their holder */
         bank_window_set(b, first - BANK_WINDOW_DAYS);

@@ -57,7 +57,7 @@ def lists(desk: Desk) -> None:
           "an incomplete name is reported")
     check("bank files have only" not in warnings(desk, "--except=home", *directory),
           "but only for a file that has her")
-    for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
+    for arguments, said in [(["--due", "2026-07-01"], "the first day for"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
         check(said in desk.run("export", *arguments, code=2).stderr, f"refused: {said}")

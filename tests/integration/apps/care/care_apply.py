@@ -59,6 +59,7 @@ def mistakes_are_named(bench, scheme):
             ("  Wlz:", "  WLZ:", "'WLZ' is not one of the laws"),
             ("payer:", "exact_reads: true\npayer:", "line 11: remove the line `exact_reads`"),
             ("carer_weeks", "carer_week", "terms.carer_week: unknown"),
+            ("free_part: 1.5 pct", "free_least: 250 EUR", "no default for terms.free_part"),
             ("officer2", "officer1", "'example.officer1' is already set"),
             ("funders:", "funders:\n  example.other:", "board: is required")):
         done = bench.run("care", "apply", write(scheme, "bad.yaml", example.replace(old, new, 1)),

@@ -149,9 +149,12 @@ def consumer_prices(c: Office) -> None:
     equal(send("1;AT0001;7;2020-01-01\n"), [(None, own, "2023-01-01")], "a dated price")
     equal(usual - invoiced(), 16 * 5 * 120 // 100, "is billed, with VAT")
     c.list.write_text("Member number;Meter;Last day\n1;AT0007;\n")
-    check(f"had these prices: 2023-01-01: {own}" in c.run(
+    check(f"would be lost: 2023-01-01: {own}" in c.run(
         "community", "import", "members", c.contract, c.list, "--dry-run",
-        "--remove-missing").stderr, "a corrected meter number does not lose it silently")
+        "--remove-missing", code=2).stderr, "a corrected meter number does not lose it")
+    restated = c.send("Member number;Meter;Last day;Consumer price (ct/kWh);Price since\n"
+                      "1;AT0007;;7;2023-01-01\n", "--dry-run", "--remove-missing")
+    check(own in [change["new"] for change in restated], "its row states the price again")
     equal(send("1;AT0001;7,0;2023-01-01\n") + send("1;AT0001;7;\n") + c.state(PLAIN[:2]), [],
           "once, and a list without the column keeps it")
     check(send("1;AT0001;;\n")[0][:2] == (own, None) and invoiced() < usual, "it ends next month")

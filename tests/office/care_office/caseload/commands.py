@@ -75,6 +75,7 @@ class Commands(Desk):
         settings = {
             "name": "stad", "zone": "Europe/Amsterdam", "effective": START, "laws": facts.LAWS,
             "contracts": CONTRACTS, "payer": PAYER,
+            "terms": {"care-recovery": {"free_part": "1.5 pct"}},
             "funders": {funder: {"officers": {officer: self.setting.end for officer in officers
                                               if officer.startswith(f"{funder}.")}}
                         for funder in self.setting.funders},

@@ -91,8 +91,9 @@ class Units(Case):
         for title in ("Total in kWh;12", "Plant size in kW", "Price in ct/kWh", "Battery 10 kWh"):
             self.refuses(table(f"{title}\nStart;c01"), "unknown unit")
 
-    def test_an_overridden_unit_is_reported(self):
-        self.assertIn("read as kWh", self.show(table("Start;c01 (Wh)"), "--unit kWh", 0).stderr)
+    def test_the_option_does_not_override_a_heading(self):
+        self.assertIn("contradicted", self.show(table("Start;c01 (Wh)"), "--unit kWh", 2).stderr)
+        self.show(table("Start;c01 (kWh)"), "--unit kWh", 0)
 
 
 class Layouts(Case):
