@@ -121,7 +121,9 @@ err ledger_query_erasure(const struct ledger *l, uint64_t position, struct ledge
     return err_is(e, ERR_NOT_FOUND)
                ? err_fail(reterr, e.code,
                           "no erasure of record %llu is decided; `concordat proposal list` "
-                          "shows whether one waits for votes",
+                          "shows whether one waits for votes. One that a legal hold has deferred "
+                          "must be "
+                          "proposed again",
                           (unsigned long long)position)
                : e;
 }

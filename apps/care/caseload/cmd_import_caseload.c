@@ -130,7 +130,7 @@ static err make_plan(struct import *m)
 {
     struct case_plan *p = &m->plan;
     /* Before the plan adds the file's agreements, which could name anybody. */
-    json_auto_t *known = recorded_clients_and_caregivers(&m->recorded);
+    json_auto_t *known = recorded_people(&m->recorded);
     json_auto_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
     p->stored_names = names;
     p->serves_city = serves_city(m);

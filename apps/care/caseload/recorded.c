@@ -31,7 +31,7 @@ bool recorded_has(const void *recorded, enum case_subject subject, const char *n
     return json_object_get(known, name) != NULL;
 }
 
-json_t *recorded_clients_and_caregivers(const struct recorded *r)
+json_t *recorded_people(const struct recorded *r)
 {
     json_t *parties = json_object();
     const char *id;
@@ -46,6 +46,12 @@ json_t *recorded_clients_and_caregivers(const struct recorded *r)
         JSON_EACH (w, wordings) {
             json_object_set_new(parties, json_get_text(w, "holder"), json_true());
             json_object_set_new(parties, json_get_text(w, "caregiver"), json_true());
+        }
+    }
+    json_object_foreach(r->mandates, id, one)
+    {
+        JSON_EACH (mandate, one) {
+            json_object_set_new(parties, json_get_text(mandate, "agent"), json_true());
         }
     }
     return parties;

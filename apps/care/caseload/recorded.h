@@ -28,8 +28,8 @@ err recorded_read_left(struct scheme *scheme, struct recorded *r) ERR_MUST_USE;
 /* Whether it has this person, budget or agreement; `recorded` is a struct recorded. */
 bool recorded_has(const void *recorded, enum case_subject subject, const char *name);
 
-/* The set of those whom the budgets and agreements name, as a new object. */
-json_t *recorded_clients_and_caregivers(const struct recorded *r);
+/* The set of those whom the budgets, agreements and mandates name, as a new object. */
+json_t *recorded_people(const struct recorded *r);
 
 /* CIVIL_DAY_MAX without that field, as for an open end. */
 int32_t recorded_day(const json_t *row, const char *field);

@@ -8,8 +8,8 @@
 /* Whether both have the same words, in any order. */
 bool same_person_names_equal(const char *one, const char *other);
 
-/* Adds a fault for each caregiver of the file who seems to be her client, or that client's
- * representative. `people` has their names and accounts. */
+/* Adds a fault for each caregiver who seems to be her client, or that client's representative, if
+ * the file has one of the two. `people` has the names and accounts that the office's files give. */
 void same_person_check(struct case_plan *p, const struct people *people);
 
 #endif

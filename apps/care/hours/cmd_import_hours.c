@@ -172,7 +172,7 @@ static err import(struct import *m)
     TRY(read_date(&m->session, "handed-over-on", &requests.handed_over));
     TRY(scheme_load(&m->session, g->arguments[0], &m->scheme));
     TRY(scheme_require_current(&m->scheme));
-    /* A file is sent whole or not at all. An officer cannot correct a timesheet, so a wrong one
+    /* A file with a wrong row is not sent. An officer cannot correct a timesheet, so a wrong one
      * must not hold up the others. */
     const bool has_file = !given_has(g, "handed-over");
     TRY(has_file ? plan_file(m) : plan_timesheets(m));
@@ -275,9 +275,9 @@ const struct command CARE_IMPORT_HOURS = {
     "A caregiver hands the hours over. A holder or representative files them. An\n"
     "officer enters them as paper claims, which a second officer confirms with\n"
     "`concordat care confirm`.\n\n"
-    "Every claim is tried first, and nothing is sent if a row is wrong (exit code 2) or\n"
-    "the contract refuses a period (1). Importing the file again changes nothing. A\n"
-    "month that differs from the ledger is named (1), and needs --replace or --correct.\n\n"
+    "Nothing is sent if a row is wrong (exit code 2). A period that the contract refuses\n"
+    "is left out (1), and the others are sent. Importing the file again changes nothing.\n"
+    "A month that differs from the ledger is named (1), and needs --replace or --correct.\n\n"
     "With --handed-over, an officer enters the timesheets that their clients have not\n"
     "filed. They count as received when they were handed over. A refused one is named\n"
     "(1), and the others are sent.",

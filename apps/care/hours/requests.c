@@ -179,9 +179,15 @@ static void note_refusal(const struct hours_requests *r, struct period *p, struc
     p->is_refused = true;
     p->has_draft = false;
     p->decision.status = NULL;
-    find_fault(r->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-               "the contract refuses the period that begins with this row: %.*s", (int)why.size,
-               (const char *)why.data);
+    if (bytes_has_prefix(why, bytes_text("R10"))) {
+        find_left_out(r->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                      "the scheme has no highest rate for this care (R10); add its law and kind to "
+                      "`rates`, run `concordat care apply`, and import the file again");
+    } else {
+        find_left_out(r->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                      "the contract refuses the period that begins with this row: %.*s",
+                      (int)why.size, (const char *)why.data);
+    }
 }
 
 static struct bytes reason_of(const struct event_outcome *o)

@@ -90,11 +90,10 @@ err archive_check_writable(struct archive *a)
     if (!a->as_issuer || archive_lock(a)) {
         return err_ok();
     }
-    return err_fail(&a->request.law->session->why, ERR_IO,
-                    "no document is issued, because it could not be archived: %s; %s",
-                    a->lock_failure.text,
-                    a->request.folder->in_job ? "ask the gateway's operator"
-                                              : "name another folder with --directory");
+    return err_fail(
+        &a->request.law->session->why, ERR_IO,
+        "no document is issued, because it could not be archived: %s; %s", a->lock_failure.text,
+        a->request.folder->in_job ? "ask the gateway's operator" : "make that folder writable");
 }
 
 static void set_found(struct archive_entry *entry, uint32_t revision, json_t *record)

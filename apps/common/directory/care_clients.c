@@ -60,6 +60,19 @@ static err read_care(const struct law *care, struct care_clients *c)
     return c->is_partial ? read_pairs(care, "credit", c->by_caregiver, &lacks_credits) : err_ok();
 }
 
+bool care_clients_has(const struct care_clients *c, const char *party)
+{
+    const char *caregiver = NULL;
+    const json_t *clients = NULL;
+    json_object_foreach(c->by_caregiver, caregiver, clients)
+    {
+        if (json_object_get(clients, party) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 err care_clients_read(const struct law *law, struct care_clients *ret)
 {
     const struct bytes recovered = owner_of(law->programs[0], "overpaid");

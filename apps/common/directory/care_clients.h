@@ -20,6 +20,9 @@ struct care_clients {
 /* The contract that has a care contract's agreements; empty for any other. */
 struct bytes care_agreements_owner(const struct rules_program *program);
 
+/* Whether one of the caregivers works for her. */
+bool care_clients_has(const struct care_clients *c, const char *party);
+
 /* From the readable agreements and credits of a care contract, or of the one whose claims this
  * contract recovers. Finds nobody for any other. Resets the session's arena. */
 err care_clients_read(const struct law *law, struct care_clients *ret) ERR_MUST_USE;

@@ -89,7 +89,9 @@ static err check_circle(struct directory_command *c, const struct erasure *x)
                          x->who);
     }
     TRY(e);
-    if (has_holds && x->clients.is_partial && !given_has(c->given, "force")) {
+    const bool may_be_caregiver = json_object_get(x->clients.by_caregiver, x->who) != NULL ||
+                                  !care_clients_has(&x->clients, x->who);
+    if (has_holds && x->clients.is_partial && may_be_caregiver && !given_has(c->given, "force")) {
         return err_fail(&c->session.why, ERR_CONFLICT,
                         "nothing was erased; " CARE_CLIENTS_UNKNOWN_FORMAT, x->owner, "--force");
     }

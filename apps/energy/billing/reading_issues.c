@@ -7,13 +7,16 @@
 
 enum { RANGES_BYTES_MAX = 256 };
 
-static const char *const CODES[READING_ISSUES] = {
-    [READING_GAPS] = "gaps", [READING_SUBSTITUTES] = "substitutes", [READING_OUTSIDE] = "outside"};
+static const char *const CODES[READING_ISSUES] = {[READING_GAPS] = "gaps",
+                                                  [READING_SUBSTITUTES] = "substitutes",
+                                                  [READING_OUTSIDE] = "outside",
+                                                  [READING_IDLE] = "idle"};
 
 static const char *const TEXTS[READING_ISSUES] = {
     [READING_GAPS] = "missing readings",
     [READING_SUBSTITUTES] = "estimated or provisional readings",
-    [READING_OUTSIDE] = "readings outside the membership"};
+    [READING_OUTSIDE] = "readings outside the membership",
+    [READING_IDLE] = "no production"};
 
 static json_t *ranges_json(const struct seller_days *days)
 {

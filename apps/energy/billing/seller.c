@@ -328,6 +328,7 @@ static void on_daily(void *ctx, struct table_row *row)
     meter->months[index].local += field_quantity(row, "local");
     meter->whole[offset] = field_int(row, "slots") >= source_day_slots(&s->source, day);
     const bool takes_part = seller_meter_takes_part(meter, day);
+    meter->is_zero[offset] = takes_part && field_quantity(row, "energy") == 0;
     if (!takes_part && field_quantity(row, "energy") > 0) {
         add_issue(s, meter, READING_OUTSIDE, day);
     } else if (takes_part && field_count(row, "substitutes") > 0) {
@@ -496,10 +497,28 @@ static void find_gaps(const struct seller *s, struct seller_meter *meter)
     }
 }
 
+static void find_idle_days(const struct seller *s, struct seller_meter *plant)
+{
+    int32_t start = 0;
+    for (int32_t n = 0; n <= SELLER_DAYS_MAX; n++) {
+        if (n < SELLER_DAYS_MAX && plant->is_zero[n]) {
+            continue;
+        }
+        const bool is_long = n - start >= SELLER_IDLE_DAYS_MIN;
+        for (int32_t idle = start; is_long && idle < n; idle++) {
+            add_issue(s, plant, READING_IDLE, s->period.first + idle);
+        }
+        start = n + 1;
+    }
+}
+
 static void find_issues(const struct seller *s, struct seller_member *member)
 {
     for (struct seller_meter *meter = member->meters; meter != NULL; meter = meter->next) {
         find_gaps(s, meter);
+        if (meter->made) {
+            find_idle_days(s, meter);
+        }
         for (size_t issue = 0; issue < READING_ISSUES; issue++) {
             member->issues[issue] |= meter->issues[issue].count > 0;
         }

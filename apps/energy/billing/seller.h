@@ -41,8 +41,12 @@ enum reading_issue {
     READING_GAPS,        /* the meter takes part, but the day lacks readings */
     READING_SUBSTITUTES, /* estimated or provisional readings */
     READING_OUTSIDE,     /* energy on a day on which the meter does not take part */
+    READING_IDLE,        /* a plant has produced nothing for SELLER_IDLE_DAYS_MIN days or more */
     READING_ISSUES,
 };
+
+/* Snow may cover a plant for a week. A household that uses nothing may be away for months. */
+enum { SELLER_IDLE_DAYS_MIN = 14 };
 
 enum { SELLER_RANGES_MAX = 4 };
 
@@ -63,6 +67,7 @@ struct seller_meter {
     const struct seller_stay *stays;
     struct seller_days issues[READING_ISSUES];
     bool whole[SELLER_DAYS_MAX];   /* by day of the period: it has all its readings */
+    bool is_zero[SELLER_DAYS_MAX]; /* it has readings, and all are zero */
     bool doubted[SELLER_DAYS_MAX]; /* it has one of the issues */
     bool excused;                  /* its readings are billed as they are; see uncertain.h */
     struct bill_day months[SELLER_MONTHS_MAX];

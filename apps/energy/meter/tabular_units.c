@@ -68,9 +68,13 @@ static void take_heading(struct tabular *s, const struct row *row, struct value_
     if (is_overridden(s) && stated.exponent == 0 && !stated.mismatch && doubtful_symbol) {
         return;
     }
-    if (unit == NULL || (v->unit != NULL && v->unit != unit) ||
-        (is_overridden(s) && unit != unit_read(bytes_text(s->take->options->unit)))) {
+    if (unit == NULL || (v->unit != NULL && v->unit != unit)) {
         report_conflict(s, &at, text);
+    } else if (is_overridden(s) && unit != unit_read(bytes_text(s->take->options->unit))) {
+        find_fault(s->take->findings, &at, text,
+                   "this heading has another unit than you gave, or the saved mapping has; leave "
+                   "that one out, or correct the heading");
+        s->dry = true;
     } else {
         v->unit = unit;
     }

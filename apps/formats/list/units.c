@@ -252,6 +252,21 @@ static bool complete_by_option(struct stated_unit *unit, const struct list_unit 
     return !assume_missing_parts(&whole, u->expected);
 }
 
+/* Lists write plain amounts in euros and rates in percent; other measures have several units. */
+static void report_assumed(const struct list *l, const struct list_unit *u, const char *heading,
+                           const char *unit)
+{
+    const struct place *header = LIST_AT(l, &l->header);
+    if (bytes_equal(u->expected, bytes_text("EUR")) ||
+        bytes_equal(u->expected, bytes_text("pct"))) {
+        find_note(l->findings, header, bytes_of(NULL, 0), "numbers in '%s' are read as %s", heading,
+                  unit);
+    } else {
+        find_warning(l->findings, header, bytes_of(NULL, 0),
+                     "the unit of '%s' is not stated; %s is assumed", heading, unit);
+    }
+}
+
 /* Contracts convert neither currencies nor power. Only those names end in a capital letter. */
 static bool is_convertible(const struct stated_unit *u, const struct stated_unit *expected)
 {
@@ -307,9 +322,7 @@ bool list_unit_of_cell(const struct list *l, const struct row *row, const struct
     char heading[HEADING_MAX] = "";
     (void)words_printable(u->heading, heading);
     if (assume_missing_parts(&unit, u->expected)) {
-        find_warning(l->findings, header, bytes_of(NULL, 0),
-                     "the unit of '%s' is not stated; %s is assumed", heading,
-                     print_unit(&unit, text));
+        report_assumed(l, u, heading, print_unit(&unit, text));
     } else if (own.size == 0 && (u->by_row || !stated_unit_is_empty(&u->title))) {
         find_note(l->findings, header, bytes_of(NULL, 0), "numbers in '%s' are read as %s", heading,
                   print_unit(&unit, text));

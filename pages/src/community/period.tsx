@@ -23,7 +23,7 @@ import { withNames } from "./named-findings";
 
 interface ReadingIssue {
   meter: string;
-  issue: "gaps" | "substitutes" | "outside";
+  issue: "gaps" | "substitutes" | "outside" | "idle";
   days: number;
   first: string;
   last: string;

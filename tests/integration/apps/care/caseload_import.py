@@ -85,6 +85,18 @@ def representative_as_caregiver(north):
           "a representative does not become a second party as the caregiver")
 
 
+def recorded_representative_as_caregiver(north):
+    represented = row_with(north.rows, "Nummer vertegenwoordiger", "3010")
+    row = row_with(north.rows, "Cliëntnummer", represented["Cliëntnummer"])
+    first_name, _, rest = represented["Naam vertegenwoordiger"].partition(" ")
+    row = {heading: value for heading, value in row.items()
+           if "ertegenwoordiger" not in heading and heading != "Relatie"}
+    same = row | {"Zorgverlenernummer": "7777", "Overeenkomstnummer": "7777",
+                  "Naam zorgverlener": f"{first_name[0]}. {rest}"}
+    check(f"write id:{north.party}.r3010" in north.run(rows=[same], code=2).stderr,
+          "nor does one whom only the ledger has, under her initial")
+
+
 def first_import(north):
     bench, scheme = north.bench, north.scheme
     size = bench.size()
@@ -596,6 +608,7 @@ def main(bench, args):
     south = Funder(bench, scheme, scheme.funders[1], 2)
     representative_as_caregiver(north)
     first_import(north)
+    recorded_representative_as_caregiver(north)
     changes(north)
     corrected_raises(north)
     export(north)

@@ -130,7 +130,7 @@ def skipped_rows(bench):
     reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
     check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
     said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run")["stderr"]
-    for notice in ("taken for a title", "repeats the header", "has no heading", "EUR is assumed"):
+    for notice in ("taken for a title", "repeats the header", "has no heading", "are read as EUR"):
         check(notice in said, f"a notice says: {notice}")
 
 

@@ -246,6 +246,20 @@ def uncertain_amounts(c: Office) -> None:
                                    code=2).stderr, "an excuse names a meter")
 
 
+def idle_plant(c: Office) -> None:
+    path = c.home / "zeros.csv"
+    for days, wanted in (13, []), (14, [(c.party(PRODUCER), 14)]):
+        path.write_text("time,meter,consumption,production,allocation\n" + "".join(
+            f"2023-03-{day:02}T12:{minute}:00+01:00,AT000{meter},"
+            + (",0,\n" if meter == PRODUCER else "100,,0\n")
+            for day in range(1, days + 1) for minute in (15, 30) for _, meter, _, _ in PLAIN))
+        c.run("community", "import", "readings", c.contract, path, *COLUMNS, "--unit=Wh",
+              "--points", c.list, "--as", c.manager, "--stamped=start", "--plausible")
+        [report] = c.lines("community", "close", c.contract, "2023-03", "--dry-run", code=1)
+        equal([(one["party"], one["days"]) for one in report["readings"] if one["issue"] == "idle"],
+              wanted, f"a plant that reads zero on {days} days")
+
+
 def own_days(c: Office) -> None:
     """A new tenant takes over a meter, and another meter is replaced."""
     rows = [(1, 1, 0, 13), (1, 3, 14, 0), (2, 2, 0, 14), (3, 2, 15, 0), PLAIN[2]]
@@ -571,6 +585,7 @@ def main(bench: Any, _args: Any) -> None:
         random_lists(c)
     uncertain_amounts(hill)
     uncertain_amounts(dale)
+    idle_plant(moor)
     meters(hill)
     meters(dale)
     provisional_readings(hill)

@@ -306,7 +306,7 @@ def erased_buyer(c):
           "a statement from the stored list names her sellers")
     c.submit("leave", who=SCHOOL, last_day="2022-12-02")
     said = c.run("directory", "forget", SCHOOL, "--contract", c.contract, "--force").stderr
-    check("not billed yet" in said and "can be corrected until 2122-12-31" in said,
+    check("not billed yet" in said and "can be corrected until 2032-12-31" in said,
           "erasing her warns of her final invoice and of corrections: " + said)
     c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
     c.run("community", "settle", c.contract)

@@ -456,6 +456,13 @@ def large_print(city):
     (city.work / "locked").mkdir(0o500)
     obeys_modes = "setpriv --bounding-set=-dac_override" if os.geteuid() == 0 else ""
     says(city.run(f"{command} --out locked", 2, prefix=obeys_modes), "cannot write locked")
+    [folder] = (path.parent for path in city.work.glob("directory/*/issued"))
+    modes = {path: path.stat().st_mode for path in (folder, *folder.iterdir())}
+    for path, mode in modes.items():
+        path.chmod(mode & ~0o222)
+    says(city.run(f"{command} --pdf large.pdf", 2, prefix=obeys_modes), "could not be archived")
+    for path, mode in modes.items():
+        path.chmod(mode)
     check(not list(city.work.glob("directory/*/issued/??/notice-R-*")), "and nothing was issued")
     shown = interrupted_print(city, f"{command} --pdf large.pdf")
     issued = len(list(city.work.glob("directory/*/issued/??/notice-R-*.json")))

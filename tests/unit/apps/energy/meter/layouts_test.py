@@ -92,7 +92,7 @@ class Units(Case):
             self.refuses(table(f"{title}\nStart;c01"), "unknown unit")
 
     def test_the_option_does_not_override_a_heading(self):
-        self.assertIn("contradicted", self.show(table("Start;c01 (Wh)"), "--unit kWh", 2).stderr)
+        self.assertIn("another unit", self.show(table("Start;c01 (Wh)"), "--unit kWh", 2).stderr)
         self.show(table("Start;c01 (kWh)"), "--unit kWh", 0)
 
 
