@@ -48,8 +48,9 @@ def bank_export(bench, contract):
         "start": f"{month}T10:00:00Z", "made": [{"meter": "roof", "energy": "4000 kWh"}],
         "used": [{"meter": "bakery", "energy": "3100 kWh"}]}))
     desk.submit(OWN, ("close", {"period": str(month)}))
+    due = json.loads(desk.run("list-due", "--json").stdout)["collect"]["due"]
     # Only its role makes the tax office known.
-    done = desk.run("export", "--due", str(desk.day), "--out", desk.path("out"), "--json",
+    done = desk.run("export", "--due", due, "--out", desk.path("out"), "--json",
                     "--except", "tax.office")
     exported = json.loads(done.stdout)
     files = []

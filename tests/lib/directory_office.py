@@ -86,6 +86,7 @@ class Office:
 
     def with_addresses(self) -> Path:
         heading, *rows = self.file.read_text("utf-8").splitlines()
+        rows.append("supplier.surplus,Supplier" + "," * (heading.count(",") - 1))
         lines = [heading + ",street,postcode,city,country,vat,register",
                  *(row + ",1 rue Haute,12250,Roquefort,FR,FR40303265045,303265045" for row in rows)]
         return self.variant("\n".join(lines).encode())

@@ -10,7 +10,7 @@ from bank_desk import OWN, Desk, admit, deploy_community
 from bank_files import files
 
 COLUMNS = ["party", "name", "iban", "mandate", "signed", "creditor", "street", "postcode", "city",
-           "country", "vat", "register"]
+           "country", "vat", "register", "note"]
 DAYS_AHEAD = itertools.count(60, 100)
 
 

@@ -93,7 +93,8 @@ def notices(town, _gateway):
                     ("receipt", "get", "--position", gift, "--out", out, "--content", out)):
         part, whole = (bench.run(*command, "--json", "--node", "ville", profile=profile)
                        for profile in (lea, officer))
-        check(part.stderr.count(NOTICE) == 1 and NOTICE not in whole.stderr + part.stdout,
+        check(part.stderr.count(f"note: {NOTICE}") == 1
+              and NOTICE not in whole.stderr + part.stdout,
               f"{command[0]}: one notice for a person, none for an officer")
     for node in bench.nodes:
         os.remove(out + ".effects")

@@ -409,8 +409,8 @@ def closed_account(desk: Desk, clock: Any) -> None:
     equal(without_archive(), ([("transfer", False)], False), "so he is asked to transfer")
     clock.advance(2)
     bank_files.move_account(desk, "bob", 31)
-    equal(without_archive(), ([("transfer", True)], True),
-          "the bill is overdue, so he still is, and is told that a debit takes what is left")
+    equal(without_archive(), ([("debit", False)], True),
+          "a first debit is never late, so the overdue bill is debited from his new account")
     equal(unsettled(), [("bob", owed, False)], "a new account ends the hold")
     desk.submit("bank.gateway", ("bank_received", {"ref": "counter", "who": "X-2", "amount": owed,
                                                    "booked": str(desk.day)}))

@@ -358,6 +358,7 @@ def invoice_text(desk: MandateDesk, party: str) -> str:
     for who in OWN, "panel", party:
         desk.change(who, street="1 rue Haute", postcode="12250", city="Roquefort", country="FR",
                     vat="FR15000000001", register="000000001")
+    desk.change("panel", name="Paule Panneau", note="TVA non applicable, art. 293 B du CGI")
     desk.store()
     desk.bench.run("invoice", "write", desk.contract, "2026-07",
                    "--member", party, "--pdf", desk.path(f"{party}.pdf"), "--lang=en")
