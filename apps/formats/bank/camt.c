@@ -335,9 +335,9 @@ void camt_finish(struct camt *c)
         }
         if (s->has_balances && last != NULL && s->opening_day > last->closing_day &&
             s->opening != last->closing) {
-            find_warning(c->findings, &s->at, bytes_text(s->id),
-                         "opens with %s, and the statement before closed with %s: one is missing",
-                         sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
+            find_left_out(c->findings, &s->at, bytes_text(s->id),
+                          "opens with %s, and the statement before closed with %s: one is missing",
+                          sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
         }
         if (s->has_balances) {
             last = s;

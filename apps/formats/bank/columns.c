@@ -54,6 +54,8 @@ static const struct {
     [BANK_CHARGES] = {"charges",
                       "|return charges|auslagenersatz rucklastschrift|auslagenersatz "
                       "ruecklastschrift|charges|fees|fee|gebuhren|gebuehren|spesen|frais|kosten|"},
+    [BANK_ORIGINAL] = {"original", "|lastschrift ursprungsbetrag|original debit amount|montant du "
+                                   "prelevement d origine|oorspronkelijk incassobedrag|"},
 };
 
 /* Some banks have a short label, and the payer's own words in another column. */

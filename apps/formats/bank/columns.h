@@ -24,6 +24,7 @@ enum bank_field {
     BANK_ACCOUNT,
     BANK_BALANCE,
     BANK_CHARGES,
+    BANK_ORIGINAL,
     BANK_FIELDS
 };
 enum { COLUMNS_MAX = 100 }; /* bank exports have up to about 40 */

@@ -2,8 +2,10 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <strings.h>
 
+#include "apps/formats/bank/balances.h"
 #include "apps/formats/bank/columns.h"
 #include "apps/formats/bank/returns.h"
 #include "apps/formats/bank/sepa.h"
@@ -45,9 +47,7 @@ struct reader {
     bool debit_signs[2];       /* some debit is written without, or with, a minus sign */
     bool has_own;              /* some row is of the account */
     char doubted[HEADING_MAX]; /* the last unknown status that was reported */
-    /* By the balance column, if the oldest or the newest row comes first. */
-    int64_t sum, opening, closing;
-    bool not_ascending, not_descending;
+    struct balances balances;
 };
 
 /* ---- cells ---- */
@@ -373,6 +373,13 @@ static void read_reason(struct bytes type, struct camt_payment *p)
     }
 }
 
+/* 0 if the cell has no amount. */
+static int64_t unsigned_cents(const struct reader *r, const struct row *row, enum bank_field field)
+{
+    int64_t cents = 0;
+    return parse_cents(&r->signs, cell_of(r, row, field), &cents) ? llabs(cents) : 0;
+}
+
 /* Only the bank writes the type, so a payer's text cannot make a payment a fee or a return. */
 static void read_payment(const struct reader *r, const struct row *row, struct camt_payment *p)
 {
@@ -398,23 +405,15 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");
     p->untyped = r->columns->at[BANK_MANDATE] == 0;
-    int64_t charges = 0;
-    if (parse_cents(&r->signs, cell_of(r, row, BANK_CHARGES), &charges)) {
-        p->charges = charges < 0 ? -charges : charges;
-    }
+    p->charges = unsigned_cents(r, row, BANK_CHARGES);
+    p->instructed = unsigned_cents(r, row, BANK_ORIGINAL);
 }
 
 static void follow_balance(struct reader *r, const struct row *row, int64_t cents)
 {
     int64_t balance = 0;
-    const bool known = parse_cents(&r->signs, cell_of(r, row, BANK_BALANCE), &balance);
-    if (r->camt->entry_count == r->statement.first) {
-        r->opening = balance - cents;
-        r->closing = balance;
-    }
-    r->not_descending |= !known || balance != r->closing - r->sum;
-    r->sum += cents;
-    r->not_ascending |= !known || balance != r->opening + r->sum;
+    const bool is_stated = parse_cents(&r->signs, cell_of(r, row, BANK_BALANCE), &balance);
+    balances_add(&r->balances, cents, is_stated ? &balance : NULL);
 }
 
 static void check_row(struct reader *r, const struct row *row, const struct place *at, bool dated)
@@ -448,16 +447,17 @@ static bool is_unbooked(struct bytes status)
            (has_one_of(status, BOOKED) && has_one_of(status, NEGATIONS));
 }
 
-/* Not an error, because no list has every bank's word for a booked row. */
+/* No list has every bank's words, and a pending row that is booked now is booked again later. */
 static void check_status(struct reader *r, const struct row *row, const struct place *at)
 {
     char folded[HEADING_MAX];
     const struct bytes status = cell_of(r, row, BANK_STATUS).text;
     words_fold(status, folded);
     if (folded[0] != '\0' && !has_one_of(status, BOOKED) && strcmp(folded, r->doubted) != 0) {
-        find_warning(r->camt->findings, at, status,
-                     "rows with this unknown status count as booked; check that the bank has "
-                     "booked them");
+        find_fault(r->camt->findings, at, status,
+                   "this unknown status may mean that the bank has not booked the row; export only "
+                   "booked rows, and give --column status=");
+        findings_suggest(r->camt->findings, "column", NULL);
         KEEP(r->doubted, bytes_text(folded));
     }
 }
@@ -511,15 +511,15 @@ static void read_rows(struct reader *r)
         snprintf(c->headings[i], HEADING_MAX, "%zu", i + 1);
     }
     table_each(&r->table, r->camt->findings, take_row, r);
-    s->has_balances = r->camt->entry_count > s->first && !(r->not_ascending && r->not_descending);
-    if (s->has_balances) {
-        s->opening = r->not_ascending ? r->closing - r->sum : r->opening;
-        s->closing = s->opening + r->sum;
-    } else if (r->has_own && c->at[BANK_BALANCE] > 0) {
-        find_warning(
-            r->camt->findings, &s->at, bytes_of(NULL, 0),
-            "the balances do not follow from the amounts; rows may be missing or reordered");
+    s->has_balances = balances_find_ends(&r->balances, &s->opening, &s->closing);
+    if (!balances_agree(&r->balances)) {
+        find_fault(r->camt->findings, &s->at, bytes_of(NULL, 0),
+                   "the balances do not follow from the amounts, so rows are missing or an amount "
+                   "lacks its fee; export the table unfiltered, or download camt.053. If the "
+                   "column is not the balance after each row, give --column balance=");
+        findings_suggest(r->camt->findings, "column", NULL);
     }
+    balances_done(&r->balances);
     if (r->has_own || r->camt->other[0] == '\0') {
         (void)statement_add(r->camt, *s);
     }

@@ -3,7 +3,7 @@ bank_deps = [table_dep, crypto_dep, jansson_dep]
 bank_lib = static_library(
   'bank',
   files(
-    'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'latin.c', 'match.c',
+    'balances.c', 'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'latin.c', 'match.c',
     'match_documents.c', 'match_doubles.c', 'match_returns.c',
     'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
     'pain_compare.c', 'payers.c', 'statement.c',

@@ -42,6 +42,7 @@ const FIELDS = {
     "account",
     "balance",
     "charges",
+    "original",
   ],
   hours: [
     ...["client", "agreement", "caregiver", "day", "duration", "start", "end", "break"],

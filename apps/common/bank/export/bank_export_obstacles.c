@@ -9,9 +9,15 @@ static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_or
                                     const char *holder)
 {
     const char *code = hold->return_code;
-    const char *meaning = sepa_final_return(code);
+    const char *meaning = code == NULL ? NULL : sepa_final_return(code);
     struct bank_obstacle held = {.cause = "held", .return_code = code};
-    if (sepa_hold_of(code) == SEPA_HOLD_MANDATE) {
+    if (code == NULL) {
+        held.why = arena_printf(&b->arena,
+                                "on hold, because %s came back without a reason code, and she may "
+                                "have objected. Record the reason with `bank withdraw --reason`, "
+                                "or add --release %s",
+                                hold->id, holder);
+    } else if (sepa_hold_of(code) == SEPA_HOLD_MANDATE) {
         held.why =
             arena_printf(&b->arena,
                          "on hold after an objection to %s: %s (%s). Enter a new mandate, or "
@@ -58,11 +64,6 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
     if (stop.hold != NULL) {
         *ret = on_hold(b, stop.hold, o->holder);
         return err_ok();
-    }
-    if (stop.unexplained != NULL) {
-        report_warning("the order %s for %s came back for a reason that is not known here; the "
-                       "account may be closed, so import that statement again first",
-                       stop.unexplained->id, o->who);
     }
     if (stop.lapsed) {
         *ret = lapsed(b, &stop.life, o->holder);

@@ -43,7 +43,8 @@ static err describe_order(struct bank_export *x, const struct bank_tables_batch 
     /* A new order is checked before it is recorded; this hold became known later. */
     if (past.hold != NULL && !(issued != NULL && issued->released) &&
         !bank_export_names(&x->options->release, o)) {
-        json_set_text(order, "return_code", past.hold->return_code);
+        const char *code = past.hold->return_code;
+        json_set_text(order, "return_code", code == NULL ? "" : code);
     }
     return err_ok();
 }

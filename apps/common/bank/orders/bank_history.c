@@ -318,11 +318,19 @@ static err find_holds(struct bank_history *h, const struct past_order *newest,
     return err_ok();
 }
 
+/* Many tables state a return's reason in words, or not at all. */
+static bool is_unexplained_debit(const struct bank_history *h, const struct past_order *p)
+{
+    return p->batch->collects && p->order->return_code == NULL &&
+           bank_history_has_failed(h, p->order);
+}
+
 err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
                     const struct bank_tables_batch *batch, struct bank_past *ret)
 {
     const struct past_order *newest = bank_history_before(h, account->party, batch);
     const struct past_order *accepted = newest;
+    bool may_have_objected = false;
     *ret = (struct bank_past){0};
     while (accepted != NULL && !bank_order_is_accepted(accepted->order)) {
         accepted = accepted->older;
@@ -340,12 +348,15 @@ err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
         struct account_difference d;
         TRY(bank_history_compare(h, accepted, account, &d));
         ret->previous_iban = d.old_iban;
-        if (d.old_iban == NULL && accepted->order->return_code == NULL &&
-            bank_history_has_failed(h, accepted->order)) {
-            ret->unexplained = accepted->order;
-        }
+        may_have_objected = batch->collects && !d.new_mandate && d.old_iban == NULL &&
+                            is_unexplained_debit(h, accepted);
     }
-    return find_holds(h, newest, account, batch->collects, ret);
+    TRY(find_holds(h, newest, account, batch->collects, ret));
+    if (may_have_objected && ret->hold == NULL) {
+        ret->is_certain = true;
+        add_hold(h, accepted, ret);
+    }
+    return err_ok();
 }
 
 err bank_history_previous_own(struct bank_history *h, const char **ret)

@@ -29,8 +29,7 @@ struct bank_past {
     const struct match_order *hold; /* the latest order that stops further ones, or NULL */
     const char **hold_ids;          /* of all that do; in the arena of the tables */
     size_t hold_count;
-    bool is_certain;                       /* a reader of all batches finds a hold too */
-    const struct match_order *unexplained; /* her last order, if it came back without a code */
+    bool is_certain; /* a reader of all batches finds a hold too */
 };
 
 /* How today's account differs from that of an earlier order. */

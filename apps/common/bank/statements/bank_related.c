@@ -198,8 +198,7 @@ err bank_related_find_stop(struct bank_history *h, struct bank_related *first,
     TRY(bank_history_of(h, account, batch, &past));
     *ret = (struct bank_stop){.hold = past.hold,
                               .held_here = past.hold != NULL,
-                              .is_doubtful = past.hold != NULL && !past.is_certain,
-                              .unexplained = past.unexplained};
+                              .is_doubtful = past.hold != NULL && !past.is_certain};
     TRY(add_holds(first, h->tables->law.name, account, batch->collects, &ret->hold, why));
     ret->is_old = ret->hold == NULL && batch->collects &&
                   batch->due > sepa_mandate_last_day(account->signed_day);

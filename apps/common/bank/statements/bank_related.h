@@ -28,8 +28,7 @@ struct bank_stop {
     const struct match_order *hold; /* whose return or rejection stops it, or NULL */
     bool held_here;                 /* by this contract */
     bool is_doubtful;               /* the reader cannot tell whether a new account has ended it */
-    const struct match_order *unexplained; /* see bank_past */
-    bool is_old;                           /* the mandate needs a recent use; only then: */
+    bool is_old;                    /* the mandate needs a recent use; only then: */
     struct mandate_life life;
     bool lapsed;
 };

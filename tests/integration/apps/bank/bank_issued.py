@@ -391,6 +391,17 @@ def lapse(desk: MandateDesk) -> None:
     check("eve" not in causes(desk), "a released debit is a new use")
 
 
+def return_without_reason(desk: MandateDesk) -> None:
+    desk.owe("ann")
+    report = desk.export()
+    desk.execute(report, ann="")
+    equal(causes(desk).get("ann"), "held", "a return without a reason may be an objection")
+    [batch] = (one["batch"] for one in report["batches"] if one["way"] == "collect")
+    desk.bench.run("bank", "withdraw", desk.contract, batch, "ann", "--reason", "AM04")
+    check("ann" not in causes(desk), "lack of funds ends that hold")
+    desk.execute(desk.export())
+
+
 def early_upload(desk: MandateDesk) -> None:
     desk.day += datetime.timedelta(49)
     due = desk.next_day()
@@ -432,6 +443,7 @@ def mandates(bench: Any) -> None:
     never_executed(desk)
     executed_anyway(desk)
     lapse(desk)
+    return_without_reason(desk)
     early_upload(desk)
     unbooked_objection(desk)
 

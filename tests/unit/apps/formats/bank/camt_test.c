@@ -77,7 +77,7 @@ static void no_status_of_a_table_books_money_silently(void **state)
         {WITH_STATUS("In Bearbeitung"), ""},   {WITH_STATUS("In afwachting"), ""}};
     static const struct example UNKNOWN[] = {{WITH_STATUS("Frozen"), "unknown status"}};
     run(PENDING, sizeof PENDING / sizeof *PENDING, false, true);
-    run(UNKNOWN, sizeof UNKNOWN / sizeof *UNKNOWN, false, false);
+    run(UNKNOWN, sizeof UNKNOWN / sizeof *UNKNOWN, true, false);
 }
 
 static void the_reason_in_a_type_may_be_in_lower_case(void **state)
@@ -274,7 +274,6 @@ static void tables_are_read_or_the_ambiguity_is_named(void **state)
     };
     static const struct example NOTICES[] = {
         {CSV("17.08.26;5;;a\nSumme;5"), "'Summe': this row is not a payment"},
-        {"date;amount;balance\n17.08.26;5;5\n18.08.26;5;20", "rows may be missing"},
     };
     static const struct example FAULTS[] = {
         {CSV("03/08/2026;5"), "--dates dmy"},
@@ -295,6 +294,40 @@ static void tables_are_read_or_the_ambiguity_is_named(void **state)
     }
     run(NOTICES, sizeof NOTICES / sizeof *NOTICES, false, false);
     run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
+}
+
+#define WITH_BALANCES(first, second, third)                                                        \
+    "date;amount;balance\n17.08.26;" first "\n18.08.26;" second "\n19.08.26;" third "\n"
+
+static void a_table_agrees_with_its_balances(void **state)
+{
+    static const struct example AGREE[] = {
+        {WITH_BALANCES("5;105", "7;112", "-2;110"), ""},
+        {WITH_BALANCES("-2;110", "7;112", "5;105"), ""},
+        {WITH_BALANCES("7;112", "5;105", "-2;110"), ""},
+        {WITH_BALANCES("5;105", "7;", "-2;110"), ""},
+        {WITH_BALANCES("-2;110", "7;", "5;105"), ""},
+    };
+    static const struct example CONTRADICT[] = {
+        {WITH_BALANCES("5;105", "140;242", "-2;240"), "do not follow"},
+        {WITH_BALANCES("5;105", "7;", "-2;120"), "do not follow"},
+    };
+    run(AGREE, sizeof AGREE / sizeof *AGREE, false, false);
+    run(CONTRADICT, sizeof CONTRADICT / sizeof *CONTRADICT, true, false);
+}
+
+static void a_returned_row_has_its_original_amount(void **state)
+{
+    static const char TABLE[] = "Buchungstag;Buchungstext;Lastschrift Ursprungsbetrag;Betrag\n"
+                                "09.12.27;LS RUECKBELASTUNG;40,00;-43,00\n";
+    struct findings f = {0};
+    struct camt c;
+    camt_init(&c, OWN, &f);
+    read_bytes(&c, TABLE, strlen(TABLE));
+    assert_int_equal(c.payments[0].cents, -4300);
+    assert_int_equal(c.payments[0].instructed, 4000);
+    findings_done(&f);
+    camt_done(&c);
 }
 
 static void accents_do_not_change_a_reference(void **state)
@@ -367,6 +400,8 @@ int main(void)
         cmocka_unit_test(references_tell_entries_apart),
         cmocka_unit_test(what_cannot_be_trusted_is_refused),
         cmocka_unit_test(mt940_dialects_are_read),
+        cmocka_unit_test(a_table_agrees_with_its_balances),
+        cmocka_unit_test(a_returned_row_has_its_original_amount),
         cmocka_unit_test(accents_do_not_change_a_reference),
         cmocka_unit_test(debits_of_both_signs_are_refused),
         cmocka_unit_test(an_unknown_debit_column_is_not_dropped),
