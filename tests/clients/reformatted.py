@@ -59,7 +59,8 @@ def bank_export(bench, contract):
         files.append(re.sub("<CreDtTm>.*?</CreDtTm>", "", text))
     equal(len(files), 2, f"{contract}: a debit file and a transfer file")
     # The second contract finds that the first has used the mandate.
-    warnings = [line for line in done.stderr.splitlines() if "36 months" not in line]
+    warnings = [line for line in done.stderr.splitlines()
+                if line.startswith("concordat:") and "36 months" not in line]
     return files, exported["left"], warnings
 
 

@@ -132,11 +132,15 @@ class MemberList:
     def admissions(self, world, today):
         """The file with today's people and meters, and the values that it had."""
         rows = self.holdings(world)
+        members = {member for member, _ in self.values}
+        # A meter that takes over days of another must date its price.
+        price_days = {row[:2]: (row.since or world.setting.start).replace(day=1) for row in rows
+                      if row[:2] not in self.values and row.member in members}
         for row in rows:
             first = wanted_values(world, row.site, row.since or date.min)
             self.values.setdefault(row[:2], {date.min: Values(
                 fixed_price(first.price) if row.site in ROOFS else None, first.rate)})
-        return self.text(world, rows, today)
+        return self.text(world, rows, today, price_days)
 
     def corrections(self, world, today, months):
         """The files to import next, with their options. `months` are those that can be changed."""
@@ -146,7 +150,7 @@ class MemberList:
             options = self.enter_next_key(world, months[0])
             if not changed and options is None:
                 break
-            yield self.text(world, rows, today), options or []
+            yield self.text(world, rows, today, {}), options or []
 
     def meter_cells(self, row):
         since, values = max(self.values[row[:2]].items())
@@ -165,7 +169,7 @@ class MemberList:
         return cells | {"Share": share and f"{share / 10**4:.4f} %", "Rank": rank,
                         "Rounds": key.rounds, "Key since": None if since == date.min else since}
 
-    def text(self, world, rows, today):
+    def text(self, world, rows, today, price_days):
         out = io.StringIO()
         table = csv.DictWriter(out, COLUMNS + DATED_COLUMNS, delimiter=";",
                                extrasaction="ignore")
@@ -176,6 +180,7 @@ class MemberList:
             cells = person(world, row.member, today, self.listed) | self.meter_cells(row) | {
                 "Opening balance": euros(world.opening(row.member)),
                 "Opening day": world.setting.start}
+            cells["Price since"] = cells["Price since"] or price_days.get(row[:2])
             if row.site == facts.BARN and world.setting.seller == "producers":
                 cells["Invoice prefix"], cells["First number"] = facts.OWN_SERIES[1:]
             table.writerow(cells)

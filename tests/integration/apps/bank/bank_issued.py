@@ -399,7 +399,6 @@ def return_without_reason(desk: MandateDesk) -> None:
     [batch] = (one["batch"] for one in report["batches"] if one["way"] == "collect")
     desk.bench.run("bank", "withdraw", desk.contract, batch, "ann", "--reason", "AM04")
     check("ann" not in causes(desk), "lack of funds ends that hold")
-    desk.execute(desk.export())
 
 
 def early_upload(desk: MandateDesk) -> None:

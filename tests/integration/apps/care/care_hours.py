@@ -151,9 +151,11 @@ def agency_and_holder(o):
           "a unit is never guessed")
     check("personal_care, guidance" in o.refusal(AGENCY, [head, (1, o.day(3), 1, "")]),
           "nor is one of several kinds of care")
-    check("R02" in o.refusal(AGENCY, [*rows, (1, o.story.today() + timedelta(2), 1, "")], code=1),
-          "a month that is not over is refused")
-    equal(o.rows(AGENCY, "timesheet"), {}, "with the whole file")
+    early = o.run(AGENCY, [*rows, (1, o.story.today() + timedelta(2), 1, "")], "--dry-run",
+                  "--json", code=1)
+    check("R02" in early.stderr, "a month that is not over is left out")
+    equal([one["action"] for one in json.loads(early.stdout)["periods"]],
+          ["hand_over", "hand_over", "refused"], "and the other periods are not")
     equal(o.periods(AGENCY, rows, fields=("since", "minutes", "claimed", "action")),
           [(str(o.first), 210, "70.00 EUR", "hand_over"),
            (str(o.day(16)), 60, "30.00 EUR", "hand_over")],

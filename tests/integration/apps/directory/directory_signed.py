@@ -134,8 +134,8 @@ def corrected_typo(office: Office) -> None:
     office.store()
     proof = office.json("directory", "list-waiting", SOLAR, "--reader", "home")
     equal([a["old_iban"] for a in proof["accounts"]], [valid], "a typo is no previous account")
-    bill = office.run("invoice", "write", SOLAR, "2026-07", "--member", "bakery", "--draft",
-                      "--html", office.desk.path("bill.html"))
+    bill = office.run("invoice", "write", SOLAR, "2026-07", "--member", "bakery", "--html",
+                      office.desk.path("bill.html"), code=1)  # the list has no addresses
     check(new not in bill.stderr, "another member's bill does not mention it")
     for iban, code in ((typo, 1), (new, 0)):
         file = office.variant(json.dumps(proof).replace(new, iban).encode())
