@@ -48,8 +48,10 @@ def in_effect(values, world, site, month):
 
 def wanted_values(world, site, month):
     taxes = (world.roof_tax(site, name, month) for name in Values._fields[1:])
-    return in_effect(Values(world.tariff(site, month), *(taxes if site in ROOFS else ())), world,
-                     site, month)
+    values = Values(world.tariff(site, month), *(taxes if site in ROOFS else ()))
+    if values.rate:  # the import refuses a reason for an exemption beside VAT
+        values = values._replace(exemption=None)
+    return in_effect(values, world, site, month)
 
 
 def fixed_price(price):
