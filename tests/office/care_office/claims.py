@@ -281,13 +281,15 @@ class Claims:
         self.filed_months.update([month] if parts else [])
         for part in parts:
             claim = assigned.get(part)
+            # Until the month's later claims are corrected, they have the hours that a new one lacks.
+            waits_for_hours = claim is None and self.family.limit and part != parts[-1]
             if claim is None:
                 is_plain = not self.family.limit or is_new and not excepted
                 claim = self.file(part, is_new, is_plain)
                 self.live[month].append(claim)
                 if not is_plain:
                     claim.part = self.as_allowed(claim)
-            if not excepted:  # an objection is won outside the ledger
+            if not excepted and not waits_for_hours:  # an objection is won outside the ledger
                 self.check_listed(claim, part)
             if len(parts) == 1 and self.has_grounds_to_object(claim, part):
                 wanted = self.amounts(claim, part)

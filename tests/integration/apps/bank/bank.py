@@ -196,7 +196,9 @@ def returns(desk: Desk, payments: Payments) -> Payments:
         with zipfile.ZipFile(desk.path("all.zip"), "a") as archive:
             archive.write(statement, name + ".xml")
     equal(wallets(desk, OWN), [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
-    told = desk.book(desk.path("all.zip"), statement)
+    done = desk.run("import", "--json", desk.path("all.zip"), statement, code=1)
+    check("one is missing" in done.stderr, "the archive lacks the statements of the returns")
+    told = json.loads(done.stdout)
     check(told["statements"] == len(play_bank.STYLES) + 1 and not told["booked"],
           "an archive of them all books nothing either")
     return payments
