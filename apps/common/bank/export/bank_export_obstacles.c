@@ -14,9 +14,9 @@ static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_or
     if (code == NULL) {
         held.why = arena_printf(&b->arena,
                                 "on hold, because %s came back without a reason code, and she may "
-                                "have objected. Record the reason with `bank withdraw --reason`, "
-                                "or add --release %s",
-                                hold->id, holder);
+                                "have objected. Record the reason with `concordat bank withdraw "
+                                "CONTRACT %s %s --reason CODE`, or add --release %s",
+                                hold->id, hold->batch, hold->who, holder);
     } else if (sepa_hold_of(code) == SEPA_HOLD_MANDATE) {
         held.why =
             arena_printf(&b->arena,

@@ -173,8 +173,8 @@ static void report(const struct withdrawal *w, bool json)
         printf("%s: %zu to withdraw, over %s; nothing was recorded\n", name, w->withdrawn, sum);
         return;
     }
-    printf("%s: %zu withdrawn; the next export orders what is still due; delete the batch's file\n",
-           name, w->withdrawn);
+    printf("%s: %zu withdrawn; the next export orders what is still due%s\n", name, w->withdrawn,
+           w->withdrawn > 0 ? "; delete the batch's file" : "");
     if (w->withdrawn > 0) {
         printf("the bank is not notified: if it has the file and has not rejected these orders, "
                "have it cancel them, or they are executed twice\n");
