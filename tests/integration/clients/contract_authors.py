@@ -162,9 +162,10 @@ def test(bench: harness.Bench, args: object) -> None:
         needs_level(bench, grown)
         bench.raise_level()
         bench.wait_migrated()  # a paused node would still report level 1
-    names_latest_release(bench)
     bench.run("contract", "deploy", grown)
     harness.note("a ledger of level 2 takes the text that needs it")
+    bench.raise_to_current()
+    names_latest_release(bench)
 
 
 if __name__ == "__main__":

@@ -469,7 +469,7 @@ def doubtful_cells(c: Office) -> None:
             ("12;0;art. 293 B;;;", 2, ["12.00000 EUR/kWh", "allow 0.50000 EUR/kWh"]),
             ("0.1;10;;;2023-02-15;", 2, ["the next in 'Tax since'"]),
             ("0.2;0;art. 293 B;2023-02-15;;", 2, ["the next in 'Price since'"]),
-            ("0.1;0.2;art. 293 B;;;", 2, ["below 1 percent", "but VAT is charged"]),
+            ("0.1;0.2;art. 293 B;;;", 2, ["1 to 50 percent", "but VAT is charged"]),
             ("0.1;20;;2023-02-01;;", 0,
              ["does not date a tax", "needs a VAT number", "0 would be admitted",
               "1 would change"]),
