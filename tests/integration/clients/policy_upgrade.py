@@ -13,8 +13,8 @@ from persons_town import lab_client
 RELEASED = f"{harness.ROOT}/contracts/released/0.2"
 KID = "kid.visser"
 BALANCE = ("account", "show", f"{CARE}/avail[B-{KID}]")
-# These describe the moment of the read, say that it was filtered, or repeat the rest as a text.
-NOT_DATA = {"at", "height", "digest", "size", "sifted", "recomputed", "words"}
+# These describe the moment of the read, say that it was filtered, or sum up the rest.
+NOT_DATA = {"at", "height", "digest", "size", "sifted", "recomputed", "words", "totals"}
 
 
 def profiles(d):
