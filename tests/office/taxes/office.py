@@ -398,8 +398,12 @@ class Payments(Books):
             asked = self.ledger.asked_to_transfer(one.payer, one.bill)
             if asked is None and one.waits:
                 asked = []
-            elif asked is None or self.is_unreported(one):  # her own bank has told her
+            elif self.is_unreported(one):  # her own bank has told her
                 asked = [(one.last_day, one.cents)]
+            elif asked is None:  # a notice asks for all that is overdue, as after a wrong booking
+                self.ledger.read()
+                overdue = 0 if self.is_ordered(one.bill) else self.tax_due(one.bill, today)
+                asked = [(one.last_day, max(one.cents, overdue))]
             else:
                 self.counts["transfers in place of a debit"] += bool(asked)
             for day, amount in asked[:1]:
