@@ -41,7 +41,7 @@ EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds {what}"
                                     (" with the optional lines", "967 relieve instead of 968")]
                for what in [own, "3445 assess instead of 3453",
                             f"699 bank_withdraw instead of {withdrawn}",
-                            f"704 bank_received instead of {received}"]}
+                            f"700 bank_received instead of {received}"]}
 # Without these arguments, a deposit counted twice, and a waiver covered charges that nobody saw.
 EXCEPTIONS |= {f"{release}/market.rules: events.pay_in.arguments.ref: now required"
                for release in ("0.1", "0.3", "0.4", "0.5", "0.6")}
