@@ -16,9 +16,8 @@ static err open_related(struct dues *d)
         return err_ok();
     }
     json_auto_t *names = json_array();
-    const err e = bank_related_find(b, true, names);
-    d->related = failed(e) ? NULL : bank_related_open(b, names);
-    return e;
+    TRY(bank_related_find(b, true, names));
+    return bank_related_open(b, names, false, &d->related);
 }
 
 /* The caller seals what it finds in its archive, and bank files are not among its documents. */

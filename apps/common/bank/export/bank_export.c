@@ -423,8 +423,8 @@ static err open_related(struct bank_export *x)
     if (with->count == 0 && x->tables->folder.path[0] != '\0') {
         TRY(bank_related_find(x->tables, false, x->report->related));
     }
-    x->related = bank_related_open(x->tables, x->report->related);
-    return err_ok();
+    return bank_related_open(x->tables, x->report->related, bank_export_wants(x, true),
+                             &x->related);
 }
 
 static err finish(struct bank_export *x)

@@ -57,7 +57,8 @@ static err load(struct bank_related *r)
     return bank_history_read(b, &r->archive, &r->history);
 }
 
-static struct bank_related *open_one(const struct bank_tables *b, const char *contract)
+static err open_one(const struct bank_tables *b, const char *contract, struct bank_related **ret,
+                    struct errtext *reterr)
 {
     struct bank_related *r = mem_new(1, sizeof *r);
     r->contract = mem_text(contract);
@@ -68,32 +69,42 @@ static struct bank_related *open_one(const struct bank_tables *b, const char *co
     if (session_open(b->session.given, &r->tables.session) != EXIT_DONE) {
         free(r->contract);
         free(r);
-        return NULL;
+        return err_fail(reterr, ERR_IO, "no second session");
     }
-    if (failed(load(r))) {
+    const err e = load(r);
+    if (failed(e)) {
+        *reterr = r->tables.session.why;
         bank_related_free(r);
-        return NULL;
+        return e;
     }
-    return r;
+    *ret = r;
+    return err_ok();
 }
 
-struct bank_related *bank_related_open(struct bank_tables *b, const json_t *names)
+err bank_related_open(struct bank_tables *b, const json_t *names, bool collects,
+                      struct bank_related **ret)
 {
-    struct bank_related *first = NULL;
+    *ret = NULL;
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *contract = json_string_value(json_array_get(names, i));
+        struct bank_related *r = NULL;
+        struct errtext why;
         if (!has_folder(b, contract)) {
             continue;
         }
-        struct bank_related *r = open_one(b, contract);
-        if (r == NULL) {
+        if (!failed(open_one(b, contract, &r, &why))) {
+            r->next = *ret;
+            *ret = r;
+        } else if (collects) {
+            return err_fail(&b->session.why, ERR_CONFLICT,
+                            "nothing is ordered, because a debtor may be on hold in %s, which "
+                            "cannot be checked: %s. Transfers alone need --only pay",
+                            contract, why.text);
+        } else {
             report_warning("the holds and accounts of %s could not be checked", contract);
-            continue;
         }
-        r->next = first;
-        first = r;
     }
-    return first;
+    return err_ok();
 }
 
 static const struct sepa_holder *listed_in(const struct bank_related *r, const char *party)

@@ -16,9 +16,11 @@ struct bank_related {
  * `only_here`, those without a folder in this directory are not even fetched. */
 err bank_related_find(struct bank_tables *b, bool only_here, json_t *names) ERR_MUST_USE;
 
-/* Opens the named contracts that have a folder here, and warns of unreadable ones. Returns NULL if
- * none was opened. */
-struct bank_related *bank_related_open(struct bank_tables *b, const json_t *names);
+/* Opens the named contracts that have a folder here. The caller frees *ret either way. If one is
+ * unreadable, the call fails when the caller `collects`, because a debtor may have objected there;
+ * otherwise it warns. */
+err bank_related_open(struct bank_tables *b, const json_t *names, bool collects,
+                      struct bank_related **ret) ERR_MUST_USE;
 
 /* Warns if a related contract's list has a different IBAN for the account's holder. */
 void bank_related_warn(const struct bank_related *first, const struct sepa_holder *account);

@@ -130,6 +130,14 @@ def other_contract(desk: Desk) -> None:
     report = other.export("--dry-run", "--release", "roof")
     equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
           "a hold applies in the signer's other contract, until a new account or a release")
+    [stored] = pathlib.Path(desk.bench.lab.folder).rglob(f"directory/{desk.contract}/{OWN}.csv")
+    saved = {path: path.read_bytes() for path in (stored, stored.with_suffix(".db"))}
+    stored.write_bytes(b"party,name\n\"cut off")
+    stored.with_suffix(".db").unlink()
+    check("may be on hold in" in other.run("export", "--due", str(other.day), "--dry-run",
+                                           code=1).stderr, "nobody is debited while it is unreadable")
+    for path, content in saved.items():
+        path.write_bytes(content)
     [heading, *rows] = read(other.people).decode().splitlines()
     with open(other.people, "w", encoding="utf-8") as f:
         print(f"{heading},street,postcode,city,country,vat,register", file=f)
