@@ -217,8 +217,8 @@ def conditions():
     refused("terms.penalty: 1000 pct", "tax", {"name": "a", "terms": {"penalty": "1000 pct"}})
     raised = {"energy_price": "14 SEK/kWh", "highest_price": "14 SEK/kWh"}
     assert not violation("community", raised, measures={"EUR": "SEK"})
-    dated = {"vat": ["100 pct", "101 pct from 2031-01-01", "0 pct from 2032-01-01"]}
-    assert violation("community", dated) == "vat: 101 pct from 2031-01-01"
+    dated = {"vat": ["50 pct", "0.2 pct from 2031-01-01", "0 pct from 2032-01-01"]}
+    assert violation("community", dated) == "vat: 0.2 pct from 2031-01-01"
     assert not violation("community", dated, effective="2032-01-01")
     setup = "community new c --no-key --country=AT --effective=2030-01-01 --price=14".split()
     assert "highest_price: 0.5" in run(*setup, codes=(2,)).stderr

@@ -30,8 +30,8 @@ struct archive {
     /* Private. */
     bool unreadable, unwritable;
     struct errtext lock_failure; /* why it is unwritable */
-    bool unpaused;  /* as checked before the first document was issued */
-    json_t *owners; /* the issuer, then her predecessors */
+    bool unpaused;               /* as checked before the first document was issued */
+    json_t *owners;              /* the issuer, then her predecessors */
     json_t *unsealed;
     bool grouping;
     struct folder_group contents, records; /* issued, but not yet in place */

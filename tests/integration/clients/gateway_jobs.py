@@ -280,7 +280,8 @@ def answers(town: Town, gateway: Gateway) -> None:
           "OF_THE_GATEWAY" not in seen["environment"], "the command line is the table's")
     made = {"name": "more/made.bin", "content": base64.b64encode(bytes(range(256))).decode()}
     check(done == {"exit": 5, "messages": "\ufffd said", "files": [made],
-                   "findings": [{"text": "\ufffd said", "severity": "error"}]}, "and all is answered")
+                   "findings": [{"text": "\ufffd said", "severity": "error"}]},
+          "and all is answered")
     check(post(gateway, JOB, lea, notice("please-flood")).brief() == (413, "TOO_LARGE") and
           post(gateway, JOB, lea, notice("please-crash")).status == 500 and not left_behind(),
           "a job that says too much, or dies")

@@ -281,7 +281,7 @@ class Claims:
         self.filed_months.update([month] if parts else [])
         for part in parts:
             claim = assigned.get(part)
-            # Until the month's later claims are corrected, they have the hours that a new one lacks.
+            # The month's later claims have the hours that a new one lacks, until corrected.
             waits_for_hours = claim is None and self.family.limit and part != parts[-1]
             if claim is None:
                 is_plain = not self.family.limit or is_new and not excepted
