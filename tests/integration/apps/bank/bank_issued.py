@@ -134,8 +134,8 @@ def other_contract(desk: Desk) -> None:
     saved = {path: path.read_bytes() for path in (stored, stored.with_suffix(".db"))}
     stored.write_bytes(b"party,name\n\"cut off")
     stored.with_suffix(".db").unlink()
-    check("may be on hold in" in other.run("export", "--due", str(other.day), "--dry-run",
-                                           code=1).stderr, "nobody is debited while it is unreadable")
+    refused = other.run("export", "--due", str(other.day), "--dry-run", code=1)
+    check("may be on hold in" in refused.stderr, "nobody is debited while it is unreadable")
     for path, content in saved.items():
         path.write_bytes(content)
     [heading, *rows] = read(other.people).decode().splitlines()
