@@ -340,7 +340,7 @@ async function caseload(north, payer) {
 }
 
 async function hoursFile(first, second) {
-  const visits = [3, 3, 4].map((no) => `7;${dayOf(-1, no)};${no * 10}`);
+  const visits = [[3, 20], [3, 40], [4, 40]].map(([no, minutes]) => `7;${dayOf(-1, no)};${minutes}`);
   await workList(first);
   await first.press("care:event.upload_hours");
   await first.upload("care.upload.file", stage.scratch("visits.csv", `Client number;Date;Duration\n${visits.join("\n")}\n`));

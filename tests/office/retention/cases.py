@@ -77,9 +77,10 @@ class Office(Institutions):
         """Last year's people are left out, so only their earlier versions stay."""
         owner = self.role(LIST_OWNERS[contract])
         people = ["producer", "neighbor"] * (contract == ENERGY) + people
-        (owner.home / "people.csv").write_text("party,name,address,vat,iban,email\n" + "".join(
+        (owner.home / "people.csv").write_text("party,name,address,vat,iban,email,note\n" + "".join(
             f"{who},Name {who},\"Weg 1, 1010 Wien\",ATU12345675,{play_bank.iban('AT', n)},"
-            f"{who}@town.example\n" for n, who in enumerate([LIST_OWNERS[contract], *people])))
+            f"{who}@town.example,Exempt from VAT\n"
+            for n, who in enumerate([LIST_OWNERS[contract], *people])))
         owner.run("directory", "store", contract, "people.csv", "--remove-missing",
                   "--owner", LIST_OWNERS[contract])
 
