@@ -55,6 +55,7 @@ err archive_begin(const struct archive_request *request, struct archive *ret)
         ret->unreadable = true;
         ret->unwritable = true;
         (void)err_fail(&ret->lock_failure, ERR_DENIED, "no permission for %s", path);
+        report_warning("the archive is not read: %s", ret->lock_failure.text);
     }
     TRY(law_predecessors(request->law, bytes_text(request->issuer), &earlier));
     for (size_t i = 0; i < earlier.count; i++) {

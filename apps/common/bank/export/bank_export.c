@@ -396,7 +396,7 @@ static err read_state(struct bank_export *x)
                                             .registered = b->holders.source.registered,
                                             .issuing = x->options->writes};
     TRY(archive_begin(&request, &x->archive));
-    x->keeps_plans = x->options->writes && x->archive.as_issuer;
+    x->keeps_plans = x->options->writes && !x->options->reprint && x->archive.as_issuer;
     if (x->keeps_plans) {
         TRY(archive_check_writable(&x->archive));
     }
