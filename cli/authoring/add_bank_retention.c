@@ -13,6 +13,10 @@ bool bank_retention_covers(const struct bank_choice *bank, struct bytes table)
                   {"bank_rejection", true},
                   {"bank_late", true},
                   {"bank_books", true},
+                  {"bank_account", true},
+                  {"bank_line", true},
+                  {"bank_aside", true},
+                  {"bank_reversal", true},
                   {"bank_asked", bank->collects},
                   {"bank_write_off", bank->writes_off},
                   {"bank_lost", bank->writes_off}};
@@ -43,6 +47,6 @@ void bank_retention_put(const struct bank_choice *bank, struct buf *out)
 void bank_retention_advise(void)
 {
     report_note("bank orders and entries will go after the retention period. `bank "
-                "import` then needs their sum, so add to the read policy: allow \"The sum "
+                "export` then needs their sum, so add to the read policy: allow \"The sum "
                 "of forgotten bank entries is public\" on table forgotten to everybody");
 }

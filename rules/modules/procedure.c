@@ -11,10 +11,10 @@
 
 struct procedure {
     const struct piece *name, *parameters;
-    struct span body;               /* empty for an optional one that the contract leaves out */
-    bool is_declared;               /* otherwise a module only needs it */
-    bool is_wanted;                 /* a module needs it, or a `do` names it */
-    const struct piece *first_call; /* of a procedure with a clause */
+    struct span body; /* empty for an optional one that the contract leaves out */
+    bool is_declared; /* otherwise a module only needs it */
+    bool is_wanted;   /* a module needs it, or a `do` names it */
+    bool is_called;
     struct procedure *next;
 };
 
@@ -281,25 +281,27 @@ static err replace_names(struct inserter *in, const struct call *c, struct piece
     return err_ok();
 }
 
-static err check_clause_is_unique(struct inserter *in, const struct call *c, struct span body)
+static bool begins_clause(const struct piece *p)
 {
-    struct procedure *procedure = c->procedure;
-    for (const struct piece *p = body.first; p < body.end; p++) {
-        if (!piece_is(p, "clause") || piece_next(p)->kind != PIECE_NUMBER) {
-            continue;
-        }
-        if (procedure->first_call != NULL) {
-            return expander_fail(in->x, c->site,
-                                 "'%.*s' has a clause, so it can be called only once, as at %s:%u; "
-                                 "move the clause to its callers",
-                                 BYTES_ARG(procedure->name->text),
-                                 procedure->first_call->place.file->path,
-                                 procedure->first_call->place.line);
-        }
-        procedure->first_call = c->site;
-        break;
+    return piece_is(p, "clause") && piece_next(p)->kind == PIECE_NUMBER;
+}
+
+/* Clause numbers are unique, so only the first call inserts the procedure's clauses. */
+static err drop_repeated_clauses(struct inserter *in, const struct call *c, struct span *body)
+{
+    struct pieces out = {0};
+    if (!c->procedure->is_called) {
+        c->procedure->is_called = true;
+        return err_ok();
     }
-    return err_ok();
+    for (const struct piece *p = body->first; p < body->end;) {
+        if (begins_clause(p) && piece_next(piece_next(p))->kind == PIECE_TEXT) {
+            p = pieces_omit(&out, p, piece_next(piece_next(p)) + 1);
+        } else {
+            TRY(pieces_add(in->x, &out, *p++));
+        }
+    }
+    return pieces_finish(in->x, &out, c->site, body);
 }
 
 /* The procedure's statements for this call, with its own calls inserted too. */
@@ -320,7 +322,7 @@ static err instantiate(struct inserter *in, struct call *c, struct span *ret)
     TRY(pieces_finish(x, &copy, c->site, ret));
     TRY(replace_names(in, c, copy.at + let_count, ret->end));
     TRY(conditions_resolve(x, *ret, ret));
-    TRY(check_clause_is_unique(in, c, *ret));
+    TRY(drop_repeated_clauses(in, c, ret));
     TRY(insert_calls(in, *ret, c, &out));
     return pieces_finish(x, &out, c->site, ret);
 }

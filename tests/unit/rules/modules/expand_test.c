@@ -220,8 +220,6 @@ static const struct example MISTAKES[] = {
      "s.rules:1:26: 'n' belongs to the caller"},
     {"procedure p() { clause 1 \"c\" }\n" EVENT("  do p()\n  remove t[1]"), NULL,
      "s.rules:3:3: this inserts a clause"},
-    {"procedure p() { clause 1 \"c\" }\n" EVENT("  if y { do p() }\n  do p()"), NULL,
-     "s.rules:4:3: 'p' has a clause, so it can be called only once"},
     {"define f(): int = do p()\n", NULL, "s.rules:1:19: `do` is a statement"},
     {EVENT("  include m()"), NULL, "s.rules:2:3: `include` is a declaration"},
     {"procedure p() { if y { }\n", NULL, "s.rules:1:15: this '{' has no '}'"},
