@@ -388,7 +388,7 @@ static const struct job JOBS[] = {
         {"skip", JOB_TEXT, JOB_MANY},
         {"undo", JOB_TEXT, JOB_MANY},
         {"split", JOB_TEXT, JOB_MANY},
-        {"distinct", JOB_TEXT, JOB_MANY},
+        {"replace-from", JOB_WORD, 0},
         {"no-keep", JOB_FLAG, 0},
         {"column", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},

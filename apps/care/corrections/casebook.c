@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "apps/care/corrections/grounds.h"
+#include "apps/formats/text/shell_word.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "cli/common/option_values.h"
@@ -363,7 +364,7 @@ const char *casebook_confirm_command(struct casebook *book, const char *options,
     for (size_t option = 0; option < sizeof SELECTING / sizeof *SELECTING; option++) {
         for (size_t i = 0; given_each(g, SELECTING[option], i) != NULL; i++) {
             command = arena_printf(a, "%s --%s %s", command, SELECTING[option],
-                                   entry_shell_word(a, given_each(g, SELECTING[option], i)));
+                                   shell_word(a, given_each(g, SELECTING[option], i)));
         }
     }
     return arena_printf(a, "%s --total '%s' --checksum %s", command, entry_money(a, totals.control),

@@ -244,20 +244,6 @@ const char *entry_one_line(struct arena *a, const char *text)
     return copy;
 }
 
-const char *entry_shell_word(struct arena *a, const char *text)
-{
-    static const char PLAIN[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./_-";
-    if (text[strspn(text, PLAIN)] == '\0') {
-        return text;
-    }
-    const char *word = "'";
-    for (const char *c = text; *c != '\0'; c++) {
-        word = *c == '\'' ? arena_printf(a, "%s'\\''", word) : arena_printf(a, "%s%c", word, *c);
-    }
-    return arena_printf(a, "%s'", word);
-}
-
 bool entry_money_parse(const char *text, int64_t *ret_cents)
 {
     const size_t size = text == NULL ? 0 : strcspn(text, " ");

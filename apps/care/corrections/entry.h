@@ -152,9 +152,6 @@ const char *entry_money(struct arena *a, int64_t cents);
 /* A copy without line feeds and tabs, so that somebody's text cannot begin a line of a list. */
 const char *entry_one_line(struct arena *a, const char *text);
 
-/* Quoted if needed. Ids are other people's text, and printed commands are pasted into a shell. */
-const char *entry_shell_word(struct arena *a, const char *text);
-
 /* False if the text, which may be NULL, is no such amount. */
 bool entry_money_parse(const char *text, int64_t *ret_cents);
 

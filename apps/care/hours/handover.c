@@ -4,6 +4,7 @@
 
 #include "apps/care/corrections/entry.h"
 #include "apps/care/hours/requests.h"
+#include "apps/formats/text/shell_word.h"
 
 enum { NAMED_CLAIMS_MAX = 50 }; /* a longer command is no longer read */
 
@@ -51,8 +52,8 @@ static const char *binding_options(struct arena *a, const struct hours_plan *pla
     if (is_known && list.count > 0 && (!others_wait || list.count <= NAMED_CLAIMS_MAX)) {
         const struct list_totals totals = entries_totals(&list);
         for (size_t i = 0; i < list.count && others_wait; i++) {
-            options = arena_printf(a, "%s --claim %s", options,
-                                   entry_shell_word(a, list.items[i]->claim->id));
+            options =
+                arena_printf(a, "%s --claim %s", options, shell_word(a, list.items[i]->claim->id));
         }
         options = arena_printf(a, " --kind paper%s --total '%s' --checksum %s", options,
                                entry_money(a, totals.control), totals.checksum);
@@ -82,7 +83,7 @@ static void print_missing(const struct cases *c, const struct case_claim *claim)
            "`concordat care confirm %s --claim %s --drop`\n",
            claim->id, from, entry_money(a, claim->proposed),
            entry_one_line(a, name != NULL ? name : claim->holder), c->scheme->names[SCHEME_CARE],
-           entry_shell_word(a, claim->id));
+           shell_word(a, claim->id));
 }
 
 /* The paper claims that wait without the file's consent. Returns whether there are any. */

@@ -17,6 +17,16 @@ static bool is_before(const json_t *dated, int32_t floor)
     return rules_day_parse(session_text(json_get_text_or_null(dated, "day")), &day) && day < floor;
 }
 
+static bool waits(const json_t *entry)
+{
+    JSON_EACH (payment, json_object_get(entry, "payments")) {
+        if (kept_entries_waits(payment)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 err expired_entries_find(struct expired_entries *e)
 {
     e->old = json_array();
@@ -25,7 +35,7 @@ err expired_entries_find(struct expired_entries *e)
     for (size_t i = 0; i < json_array_size(statements); i++) {
         const json_t *entries = json_object_get(json_array_get(statements, i), "entries");
         JSON_EACH (entry, entries) {
-            if (is_before(entry, e->floor)) {
+            if (is_before(entry, e->floor) && waits(entry)) {
                 json_array_append(e->old, json_object_get(entry, "day"));
             }
         }
@@ -48,6 +58,22 @@ static bool has_entry_on(const struct expired_entries *e, const json_t *day)
     return false;
 }
 
+static bool delete_assigned(struct expired_entries *e)
+{
+    bool has_deleted = false;
+    JSON_EACH (statement, json_object_get(e->file, "statements")) {
+        json_t *entries = json_object_get(statement, "entries");
+        for (size_t i = json_array_size(entries); i-- > 0;) {
+            const json_t *entry = json_array_get(entries, i);
+            if (is_before(entry, e->floor) && !waits(entry)) {
+                json_array_remove(entries, i);
+                has_deleted = true;
+            }
+        }
+    }
+    return has_deleted;
+}
+
 err expired_decisions_delete(struct expired_entries *e)
 {
     require(e->folder->locked);
@@ -59,7 +85,7 @@ err expired_decisions_delete(struct expired_entries *e)
             json_array_remove(decisions, i);
         }
     }
-    return json_array_size(decisions) < count
+    return delete_assigned(e) || json_array_size(decisions) < count
                ? kept_entries_save(e->folder, e->file, &e->law->session->why)
                : err_ok();
 }

@@ -16,7 +16,7 @@ err kept_entries_damaged(const struct folder *folder, struct errtext *reterr)
     return err_fail(reterr, ERR_CORRUPT,
                     "%s/" KEPT_ENTRIES_FILE
                     " is unreadable, damaged or of a later release; restore it, or "
-                    "delete it and import the statements with unbooked entries again",
+                    "delete it and import the statements with waiting lines again",
                     folder->path);
 }
 
@@ -55,10 +55,16 @@ void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, voi
     }
 }
 
+bool kept_entries_waits(const json_t *payment)
+{
+    return json_array_size(json_object_get(payment, "open")) > 0;
+}
+
 static void note_day(void *context, const json_t *entry, json_t *payment)
 {
     const char **oldest = context;
-    if (*oldest == NULL || strcmp(json_get_text(entry, "day"), *oldest) < 0) {
+    if (kept_entries_waits(payment) &&
+        (*oldest == NULL || strcmp(json_get_text(entry, "day"), *oldest) < 0)) {
         *oldest = json_get_text(entry, "day");
     }
 }
@@ -117,7 +123,8 @@ static void collect(void *context, const json_t *entry, json_t *payment)
         return;
     }
     /* The reference that --assign and --skip take. */
-    const char *ref = json_get_text(json_array_get(json_object_get(payment, "open"), 0), "ref");
+    const json_t *open = json_array_get(json_object_get(payment, "open"), 0);
+    const char *ref = json_get_text(open != NULL ? open : entry, "ref");
     sepa_amount(json_get_int(payment, "cents"), amount);
     json_t *one = json_pack("{ss ss ss ss+ ss}", "contract", search->contract, "day",
                             json_get_text(entry, "day"), "ref", ref, "amount", amount, " EUR",

@@ -1,4 +1,4 @@
-/* The file in which `bank import` keeps what it could not book (docs/reference/bank.md), and what
+/* The file in which `bank import` keeps the details of waiting lines, and what
  * data protection needs of it. Its payments have the name, account and text of the other side. */
 #ifndef APPS_COMMON_DIRECTORY_KEPT_ENTRIES_H
 #define APPS_COMMON_DIRECTORY_KEPT_ENTRIES_H
@@ -24,7 +24,10 @@ err kept_entries_save(struct folder *folder, const json_t *file,
 typedef void kept_entries_visitor(void *context, const json_t *entry, json_t *payment);
 void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, void *context);
 
-/* The day of the oldest entry in the file, which owns the text; NULL if it has none. */
+/* Otherwise it is assigned, and is kept for a while in case that is undone. */
+bool kept_entries_waits(const json_t *payment);
+
+/* The day of the oldest waiting entry in the file, which owns the text; NULL if it has none. */
 const char *kept_entries_oldest(const json_t *file);
 
 /* Adds the IBANs of all payments to a set. CORRUPT. */

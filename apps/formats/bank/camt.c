@@ -1,6 +1,5 @@
 #include "apps/formats/bank/camt.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -13,7 +12,6 @@
 #include "base/map.h"
 #include "base/scoped.h"
 #include "crypto/sha256.h"
-#include "rules/model/civil.h"
 
 enum {
     PARTS_MAX = 20000, /* of an archive: a statement a day for fifty years */
@@ -53,56 +51,7 @@ static void shorten(const char *bank_ref, char ret[CAMT_REF_SIZE])
     }
 }
 
-/* Four hex digits that distinguish equal amounts of one day in whatever order a file lists them.
- * Entries of camt.053 have none, and further text columns do not count, because releases have
- * recorded their references without. */
-static void fingerprint(const struct camt_statement *s, const struct camt_payment *p, char ret[5])
-{
-    char text[SEPA_NAME_SIZE + CAMT_TEXT_SIZE + 3 * CAMT_BANK_REF_SIZE];
-    uint8_t digest[SHA256_SIZE];
-    size_t size = 0;
-    if (s->partial) { /* an equal entry of another notification may be another payment */
-        snprintf(text, sizeof text, "%s%s in %s%s", p->name, p->text, s->id, s->message);
-    } else {
-        snprintf(text, sizeof text, "%s%.*s", p->name, (int)camt_main_text_size(p), p->text);
-    }
-    for (const char *at = text; *at != '\0'; at++) {
-        /* Accented letters are omitted, also if the accent is a combining character. */
-        if (isalnum((unsigned char)*at) && (unsigned char)at[1] != 0xcc) {
-            text[size++] = (char)tolower((unsigned char)*at);
-        }
-    }
-    sha256(text, size, digest);
-    hex_encode(bytes_of(digest, s->format == CAMT_053 ? 0 : 2), ret);
-}
-
-/* Of the other side only the check digits: a reference is recorded, and an IBAN could be found
- * again from its hash. The count continues that of the day's previous statements. */
-static void name_spare(struct camt *c, const struct camt_statement *s, struct camt_entry *e,
-                       struct map *stems)
-{
-    struct civil_date d = civil_day_split(e->day);
-    const char *iban = e->count == 1 ? c->payments[e->first].iban : "";
-    char stem[64];
-    char key[96];
-    char print[5] = "";
-    size_t count = 1;
-    fingerprint(s, &c->payments[e->first], print);
-    snprintf(stem, sizeof stem, "%02d%02d%02d%c%lld-%.2s%s", d.year % 100, d.month, d.day,
-             e->cents > 0 ? 'C' : 'D', llabs(e->cents), strlen(iban) > 4 ? iban + 2 : "00", print);
-    for (const struct camt_statement *p = s->previous; p != NULL && p->closing_day == e->day;
-         p = p->previous) {
-        snprintf(key, sizeof key, "%zu %.23s", p->first, stem);
-        const size_t *earlier = map_get(stems, bytes_text(key));
-        count += earlier == NULL ? 0 : *earlier;
-    }
-    snprintf(key, sizeof key, "%zu %.23s", s->first, stem);
-    count += count_up(stems, &c->names, key);
-    snprintf(key, sizeof key, "%.23s-%u", stem, (unsigned)(count % 1000000));
-    shorten(key, e->spare);
-}
-
-static void name_entries(struct camt *c, const struct camt_statement *s, struct map *stems)
+static void name_entries(struct camt *c, const struct camt_statement *s)
 {
     struct camt_entry *entries = c->entries;
     struct map counts;
@@ -110,7 +59,6 @@ static void name_entries(struct camt *c, const struct camt_statement *s, struct 
     char key[CAMT_REF_SIZE + 16];
     map_init(&counts, 0, 0);
     for (size_t i = s->first; i < s->first + s->count; i++) {
-        name_spare(c, s, &entries[i], stems);
         shorten(entries[i].bank_ref, entries[i].ref);
         snprintf(key, sizeof key, "%d %s", entries[i].day, entries[i].ref);
         (void)count_up(&counts, &a, key);
@@ -120,7 +68,7 @@ static void name_entries(struct camt *c, const struct camt_statement *s, struct 
         snprintf(key, sizeof key, "%d %s", e->day, e->ref);
         const size_t *count = map_get(&counts, bytes_text(key));
         if (*count > 1 || strlen(e->ref) < REF_CHARS_MIN || e->ref[strspn(e->ref, "0")] == '\0') {
-            memcpy(e->ref, e->spare, sizeof e->ref);
+            e->ref[0] = '\0';
         }
     }
     map_done(&counts);
@@ -276,21 +224,11 @@ static int by_time(const void *left, const void *right)
 {
     const struct camt_statement *a = left;
     const struct camt_statement *b = right;
-    if (a->kept != b->kept) {
-        return a->kept ? 1 : -1;
-    }
     if (a->closing_day != b->closing_day) {
         return a->closing_day < b->closing_day ? -1 : 1;
     }
     int follows = (b->closing == a->opening) - (a->closing == b->opening);
     return follows != 0 ? follows : (a->first > b->first) - (a->first < b->first);
-}
-
-static int by_day_and_ref(const void *left, const void *right)
-{
-    const struct camt_entry *a = left;
-    const struct camt_entry *b = right;
-    return a->day != b->day ? (a->day > b->day) - (a->day < b->day) : strcmp(a->ref, b->ref);
 }
 
 /* If the day's entries cancel out, equal balances do not show that s comes after them. */
@@ -316,48 +254,22 @@ static bool continues(const struct camt *c, const struct camt_statement *s,
 
 void camt_finish(struct camt *c)
 {
-    const struct camt_statement *last = NULL; /* with balances */
-    struct map stems;
-    map_init(&stems, 0, 0);
     if (c->statement_count > 1) {
         qsort(c->statements, c->statement_count, sizeof *c->statements, by_time);
     }
-    for (size_t i = 0; i < camt_read_count(c); i++) {
+    for (size_t i = 0; i < c->statement_count; i++) {
         struct camt_statement *s = &c->statements[i];
-        char texts[2][SEPA_AMOUNT_SIZE];
         for (size_t back = 1; back <= i && back <= PAGES_MAX && s->previous == NULL; back++) {
             s->previous = continues(c, s, s - back) ? s - back : NULL;
         }
-        name_entries(c, s, &stems);
-        /* Only now, since equal rows are numbered in the order of the file. */
-        if (s->format == CAMT_TABLE && s->count > 1) {
-            qsort(c->entries + s->first, s->count, sizeof *c->entries, by_day_and_ref);
-        }
-        if (s->has_balances && last != NULL && s->opening_day > last->closing_day &&
-            s->opening != last->closing) {
-            find_left_out(c->findings, &s->at, bytes_text(s->id),
-                          "opens with %s, and the statement before closed with %s: one is missing",
-                          sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
-        }
-        if (s->has_balances) {
-            last = s;
-        }
+        name_entries(c, s);
     }
-    map_done(&stems);
 }
 
-/* An opening balance is dated the day before, or the first day: that day counts if it has an
- * entry. */
 const char *camt_file_name(const struct camt_statement *s)
 {
     const char *slash = s->at.file == NULL ? NULL : strrchr(s->at.file, '/');
     return slash == NULL ? s->at.file : slash + 1;
-}
-
-bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day)
-{
-    return !s->partial && ((s->count > 0 && c->entries[s->first].day == day) ||
-                           (day > s->opening_day && day <= s->closing_day));
 }
 
 void camt_init(struct camt *c, const char *iban, struct findings *f)

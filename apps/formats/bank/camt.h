@@ -19,6 +19,7 @@
 enum {
     CAMT_ITEMS_MAX = 200000, /* statements, entries, payments, each; their sums fit 64 bits */
     CAMT_REF_SIZE = 31,      /* leaves room in a contract's 40 characters to number payments */
+    CAMT_SOURCE_SIZE = 17,
     CAMT_BANK_REF_SIZE = 72,
     CAMT_TEXT_SIZE = 284,
 };
@@ -37,16 +38,13 @@ struct camt_payment {
     bool return_in_text; /* a tag in the text says so, which the payer may have written */
     bool ordered; /* the bank says that it is a batch, or that the account's holder ordered it */
     bool untyped; /* the file does not distinguish transfers from direct debits */
-    uint32_t no;  /* in a kept entry, which lacks the settled payments: its place, from 1 */
+    uint32_t no;  /* its place in an entry of which only some payments are stored, from 1; else 0 */
     int64_t appended; /* bytes at the end of `text` that come from a table's further columns */
 };
 
 struct camt_entry {
-    /* Both are the same whenever the entry is read in one format, and neither has a '#'. */
-    char ref[CAMT_REF_SIZE];   /* the bank's; the spare one if that tells no entry from another */
-    char spare[CAMT_REF_SIZE]; /* day, amount, check digits of the other side, count */
+    char ref[CAMT_REF_SIZE]; /* the bank's, without any '#'; "" if it tells no entry from another */
     int32_t day;
-    bool value_dated; /* another format may give its booking date instead */
     int64_t cents;
     size_t first, count; /* payments; at least one */
     char bank_ref[CAMT_BANK_REF_SIZE];
@@ -64,11 +62,7 @@ struct camt_statement {
     bool has_balances;
     bool partial;                          /* a notification: its days may have other entries */
     const struct camt_statement *previous; /* the one that it continues within a day, or NULL */
-    /* It has only what an earlier import could not book (kept.h). `peers` are the references of
-     * the other entries that it listed with the same day and amount. */
-    bool kept;
-    const char **peers;
-    size_t peer_count;
+    char source[CAMT_SOURCE_SIZE]; /* the format; of a table, also what decides days and amounts */
 };
 
 struct camt {
@@ -80,7 +74,6 @@ struct camt {
     struct camt_payment *payments;
     struct status_item *statuses;
     size_t statement_count, entry_count, payment_count, status_count;
-    size_t kept_count;        /* of the statements; after camt_finish, they are the last */
     char other[SEPA_ID_SIZE]; /* the last other account of the file that is being read */
     struct arena names;       /* of files */
 };
@@ -91,15 +84,9 @@ void camt_init(struct camt *c, const char *iban, struct findings *f);
 /* Adds the account's statements in a file, and its reports. A file without any is a fault. */
 void camt_read(struct camt *c, const char *path);
 
-/* After the last file: puts statements in order of time, gives the entries their references, sorts
- * the rows of tables by day and reference, and remarks where a statement is missing. */
+/* After the last file: puts the statements in order of time, links those that continue each other,
+ * and gives the entries their references. */
 void camt_finish(struct camt *c);
-
-/* The number of statements that were read from files. */
-static inline size_t camt_read_count(const struct camt *c)
-{
-    return c->statement_count - c->kept_count;
-}
 
 /* The size of the text without what further columns have added. */
 static inline size_t camt_main_text_size(const struct camt_payment *p)
@@ -108,11 +95,8 @@ static inline size_t camt_main_text_size(const struct camt_payment *p)
     return p->appended > 0 && (size_t)p->appended <= size ? size - (size_t)p->appended : size;
 }
 
-/* The name of its file, without folders. NULL if it was kept without one. */
+/* The name of its file, without folders.  */
 const char *camt_file_name(const struct camt_statement *s);
-
-/* Whether the day is in the period of a statement that lists all entries. */
-bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day);
 
 /* Accepts an all-zero struct. */
 void camt_done(struct camt *c);

@@ -245,7 +245,6 @@ static void take_entry(struct camt_xml *r, const char *path, struct bytes text)
     } else if (is(path, "BookgDt/Dt") || is(path, "BookgDt/DtTm") ||
                (!e->dated && (is(path, "ValDt/Dt") || is(path, "ValDt/DtTm")))) {
         e->dated = read_day(r, text, &e->entry.day);
-        e->entry.value_dated = path[0] == 'V' && r->statement.format != CAMT_053;
     } else if (is(path, "AcctSvcrRef")) {
         KEEP(e->entry.bank_ref, text);
     } else if (is(path, "RvslInd")) {

@@ -5,6 +5,8 @@
 
 #include "apps/formats/bank/statement.h"
 #include "apps/formats/table/table.h"
+#include "base/hex.h"
+#include "crypto/sha256.h"
 
 /* Folded headings in English, German, French and Dutch, the most specific first. */
 static const struct {
@@ -146,4 +148,20 @@ bool columns_find(struct columns *c, const struct cell *cells, size_t count)
         c->has_text[i] = reads_text && !is_used(c, i + 1) && strstr(FURTHER_TEXTS, key) != NULL;
     }
     return c->at[BANK_DATE] > 0 && c->at[BANK_AMOUNT] + c->at[BANK_CREDIT] + c->at[BANK_DEBIT] > 0;
+}
+
+void columns_name_source(const struct columns *c, char *ret, size_t size)
+{
+    static const enum bank_field DECIDING[] = {BANK_DATE, BANK_AMOUNT, BANK_CREDIT, BANK_DEBIT};
+    uint8_t digest[SHA256_SIZE];
+    char code[7];
+    struct sha256 hash;
+    sha256_init(&hash);
+    for (size_t i = 0; i < sizeof DECIDING / sizeof *DECIDING; i++) {
+        const char *heading = c->at[DECIDING[i]] == 0 ? "" : c->headings[c->at[DECIDING[i]] - 1];
+        sha256_add(&hash, heading, strlen(heading) + 1);
+    }
+    sha256_end(&hash, digest);
+    hex_encode(bytes_of(digest, sizeof code / 2), code);
+    (void)snprintf(ret, size, "table %s%s", code, c->dates_found == METER_DATES_MDY ? " mdy" : "");
 }

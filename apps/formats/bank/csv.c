@@ -490,9 +490,6 @@ static bool take_row(void *ctx, const struct row *row)
     struct camt_payment p = {.cents = read_amount(r, row, &at)};
     read_payment(r, row, &p);
     follow_balance(r, row, p.cents);
-    e.value_dated = !has_one_of(bytes_text(r->columns->headings[r->columns->at[BANK_DATE] - 1]),
-                                "booking posting buchung buchungstag buchungsdatum "
-                                "comptabilisation comptable boekdatum boekingsdatum");
     return statement_add_single(r->camt, &at, e, &p);
 }
 
@@ -510,6 +507,7 @@ static void read_rows(struct reader *r)
     for (size_t i = 0; i < c->heading_count && r->headerless; i++) {
         snprintf(c->headings[i], HEADING_MAX, "%zu", i + 1);
     }
+    columns_name_source(c, s->source, sizeof s->source);
     table_each(&r->table, r->camt->findings, take_row, r);
     s->has_balances = balances_find_ends(&r->balances, &s->opening, &s->closing);
     if (!balances_agree(&r->balances)) {

@@ -1,28 +1,21 @@
-/* The JSON form of what an import has not settled, so that a later one can match it without the
- * files (docs/reference/bank.md).
- *
- * A kept statement is the original one, reduced to the payments that are still open and to what
- * duplicates.h needs of the rest. Matching it is therefore like importing its file again. */
+/* The JSON form of a payment's details, which the directory keeps while its line waits
+ * (docs/reference/bank-statements.md). */
 #ifndef APPS_FORMATS_BANK_KEPT_H
 #define APPS_FORMATS_BANK_KEPT_H
 
 #include <jansson.h>
 
-#include "apps/formats/bank/match.h"
+#include "apps/formats/bank/camt.h"
 
-/* A new array of statements with what is left, and with the payment of each step for which `whys`
- * has a text. `whys` may be NULL. Nothing from before a retention floor is added.
- * After match_run. */
-json_t *kept_statements(const struct match *m, const char *const *whys);
+/* A new object. `no` is the payment's place in its line, from 1. */
+json_t *kept_payment(const struct camt_payment *p, uint32_t no);
 
-/* Adds one of them, before camt_finish. False if it is damaged, or if c is full; c must then not be
- * matched. */
-bool kept_add_statement(struct camt *c, const json_t *statement);
+/* False if the object is damaged. */
+bool kept_read_payment(const json_t *payment, struct camt_payment *ret);
 
-/* A new object. */
-json_t *kept_decision(const struct match_decision *d);
-
-/* The result refers to the object. False if that is damaged. */
-bool kept_read_decision(const json_t *decision, struct match_decision *ret);
+/* These read a member of any stored object, and return false if it is damaged. A missing amount
+ * is 0. */
+bool kept_read_day(const json_t *object, const char *name, int32_t *ret);
+bool kept_read_cents(const json_t *object, const char *name, int64_t *ret);
 
 #endif

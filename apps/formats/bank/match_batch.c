@@ -2,313 +2,176 @@
 
 #include <stdlib.h>
 
-#include "apps/formats/bank/match_rejected.h"
-#include "apps/formats/bank/match_twins.h"
-#include "apps/formats/bank/returns.h"
-#include "apps/formats/bank/status_match.h"
-#include "base/require.h"
+#include "apps/formats/bank/match_keys.h"
+#include "apps/formats/bank/shares.h"
+#include "base/mem.h"
+#include "base/scoped.h"
 
-enum { SEARCHED_MAX = 16 }; /* withdrawn orders, of which every subset is tried */
-
-struct batch {
-    struct match_order *first, *end;
-    int64_t all, standing; /* cents; standing: not withdrawn, or revived */
-    bool open;             /* some order is open or revived */
-    bool rejected;         /* some withdrawn order is, and its share is not known yet */
+enum {
+    NEAR_DAYS = 10,   /* monthly batches have equal totals */
+    SUMS_MAX = 65536, /* of rejected orders that are tried */
 };
 
-static struct batch batch_at(const struct match *m, struct match_order *first)
+bool match_is_near_due(const struct match_order *o, int32_t day)
 {
-    struct batch b = {.first = first, .end = first};
-    for (; b.end < m->orders + m->order_count && strcmp(b.end->batch, first->batch) == 0; b.end++) {
-        b.all += b.end->cents;
-        b.standing += match_order_stands(b.end) ? b.end->cents : 0;
-        b.open |= b.end->state == MATCH_OPEN || b.end->reports.revived;
-        b.rejected |=
-            match_rejected_cancels(m, b.end) && !match_rejected_has(m, b.end, b.end->cents);
-    }
-    return b;
+    return abs(o->due - day) <= NEAR_DAYS;
 }
 
-struct line match_batch_share(struct match *m, const struct line *l, const struct match_order *o)
+struct match_order *match_batch_end(const struct match *m, struct match_order *batch)
 {
-    struct line one = *l;
-    one.ref = match_ref(m, l->ref, strchr(l->ref, '#') == NULL ? "" : ".", o->no);
-    one.cents = o->cents;
-    return one;
+    struct match_order *o = batch;
+    while (o < m->orders + m->order_count && strcmp(o->batch, batch->batch) == 0) {
+        o++;
+    }
+    return o;
 }
 
-/* ---- against the direction of the batch ---- */
+/* ---- totals ---- */
 
-/* What an entry can take back of an order. */
-enum returnable { NOTHING, TAKEN, BOOKING, SHARE };
-
-static enum returnable returnable(struct match *m, const struct line *l,
-                                  const struct match_order *o)
+/* Whether some of the rejected orders add up to `cents`. A bank may treat each one differently. */
+static bool is_rejected_sum(const struct match_order *first, const struct match_order *end,
+                            int64_t cents)
 {
-    const struct match_booking *original = match_booked(m, o->ref);
-    if (match_booked(m, match_batch_share(m, l, o).ref) != NULL) {
-        return TAKEN; /* by an interrupted import of this entry */
+    SCOPED_FREE int64_t *sums = mem_new(SUMS_MAX, sizeof *sums);
+    SCOPED(map) known = {0};
+    size_t count = 1;
+    int64_t all = 0;
+    for (const struct match_order *o = first; o < end; o++) {
+        all += match_is_rejected(o) ? o->cents : 0;
     }
-    if (original != NULL) {
-        return original->undone ? NOTHING : BOOKING;
+    if (cents == all || llabs(cents) > llabs(all)) {
+        return cents == all;
     }
-    return match_rejected_cancels(m, o) ? SHARE : NOTHING;
-}
-
-/* As in a status report, a code such as AC04 for many orders is about the sender's account, and
- * must not put everybody else on hold. NULL if the entry has no code. */
-static const char *reason_for(const struct line *l, const struct batch *b,
-                              const struct match_order *o)
-{
-    const char *code = return_code_of(l->payment);
-    if (code != NULL && sepa_final_return(code) != NULL && b->end - b->first > 1) {
-        code = STATUS_UNSPECIFIED_REASON;
-    }
-    return return_code_prefer(o->return_code, return_code_prefer(o->rejection, code));
-}
-
-void match_batch_note_reason(struct match *m, const struct line *l, struct match_order *first)
-{
-    const struct batch b = batch_at(m, first);
-    for (struct match_order *o = b.first; o < b.end; o++) {
-        if ((o->cents > 0) != (l->cents > 0) && returnable(m, l, o) == TAKEN) {
-            o->return_code = reason_for(l, &b, o);
-        }
-    }
-}
-
-static void take_back(struct match *m, const struct line *l, struct match_order *o,
-                      const char *code)
-{
-    struct line one = match_batch_share(m, l, o);
-    one.cents = -o->cents;
-    switch (returnable(m, l, o)) {
-    case NOTHING:
-        break;
-    case TAKEN:
-        m->there++;
-        break;
-    case BOOKING:
-        o->return_code = code;
-        match_undo(m, one, match_booked(m, o->ref))->booking.return_code = code;
-        break;
-    case SHARE:
-        match_rejected_take(m, &one, o);
-        break;
-    }
-}
-
-/* It can take back all rejected orders, or all booked ones with or without them. */
-static void take_batch_return(struct match *m, const struct line *l, struct batch b, bool confirmed)
-{
-    const char *name = b.first->batch;
-    int64_t cents[SHARE + 1] = {0};
-    int64_t rejected_cents = 0;
-    for (const struct match_order *o = b.first; o < b.end; o++) {
-        const enum returnable kind = returnable(m, l, o);
-        cents[kind] += o->cents;
-        rejected_cents += kind != NOTHING && o->rejection != NULL ? o->cents : 0;
-    }
-    const bool only_rejected = l->cents + rejected_cents == 0;
-    const int64_t beyond_booked = -l->cents - cents[BOOKING] - cents[TAKEN];
-    if (!only_rejected && beyond_booked != 0 && beyond_booked != cents[SHARE]) {
-        match_ask(m, l,
-                  arena_printf(&m->arena,
-                               "it refers to the batch %s, but does not return its booked total",
-                               name),
-                  NULL);
-        return;
-    }
-    if (!only_rejected && !confirmed && cents[TAKEN] == 0) {
-        const char *why = arena_printf(
-            &m->arena, "it may return the whole batch %s; if so, give --assign '%s=%s'", name,
-            l->ref, name);
-        match_leave(m, l, why)->return_of = name;
-        return;
-    }
-    for (struct match_order *o = b.first; o < b.end; o++) {
-        if (only_rejected ? o->rejection != NULL
-                          : beyond_booked != 0 || returnable(m, l, o) != SHARE) {
-            take_back(m, l, o, reason_for(l, &b, o));
-        }
-    }
-}
-
-/* ---- which withdrawn orders an entry includes ---- */
-
-/* Marks the subset of the orders that adds up to `cents`. False unless there is exactly one. */
-static bool mark_subset(const struct batch *b, struct match_order *const *orders, size_t count,
-                        int64_t cents, bool *included)
-{
-    uint32_t found = 0;
-    require(count <= SEARCHED_MAX);
-    for (uint32_t subset = 1; subset < UINT32_C(1) << count; subset++) {
-        int64_t sum = 0;
-        for (size_t i = 0; i < count; i++) {
-            sum += (subset >> i & 1) != 0 ? orders[i]->cents : 0;
-        }
-        if (sum == cents && found != 0) {
-            return false;
-        }
-        if (sum == cents) {
-            found = subset;
-        }
-    }
-    for (size_t i = 0; i < count; i++) {
-        included[orders[i] - b->first] = (found >> i & 1) != 0;
-    }
-    return found != 0;
-}
-
-/* A bank may book net what it rejects itself, and gross what another bank rejects later.
- * Returns a flag for each order, or NULL if the amount does not tell. */
-static const bool *find_included(struct match *m, const struct line *l, const struct batch *b)
-{
-    bool *included = arena_new(&m->arena, (size_t)(b->end - b->first), sizeof *included);
-    struct match_order *unknown[SEARCHED_MAX];
-    size_t unknown_count = 0;
-    int64_t rest = l->cents;
-    for (struct match_order *o = b->first; o < b->end; o++) {
-        bool *in = &included[o - b->first];
-        *in =
-            match_order_stands(o) || l->cents == b->all ||
-            (l->cents != b->standing && (match_rejected_is_gross(m, o) ||
-                                         match_booked(m, match_batch_share(m, l, o).ref) != NULL));
-        rest -= *in ? o->cents : 0;
-        if (!*in && o->rejection != NULL && unknown_count++ < SEARCHED_MAX) {
-            unknown[unknown_count - 1] = o;
-        }
-    }
-    const bool adds_up = rest == 0 || (unknown_count <= SEARCHED_MAX &&
-                                       mark_subset(b, unknown, unknown_count, rest, included));
-    return adds_up ? included : NULL;
-}
-
-/* ---- in the direction of the batch ---- */
-
-static struct bytes entry_ref(const char *ref)
-{
-    return bytes_of(ref, strcspn(ref, "#"));
-}
-
-/* The user can decide on the share of a rejected order, which is reported by itself. */
-static void take_share(struct match *m, const struct line *one, struct match_order *o)
-{
-    const struct match_word *w = match_rejected_cancels(m, o) ? match_word_on(m, one) : NULL;
-    if (w != NULL && w->share_count > 0) {
-        (void)match_take_change(m, one, w);
-    } else if (w != NULL && w->to == NULL && !w->distinct) {
-        match_skip(m, one);
-    } else if (w != NULL && w->to != NULL && map_get(&m->by_id, bytes_text(w->to)) == NULL &&
-               map_get(&m->by_batch, bytes_text(w->to)) == NULL) {
-        match_book(m, one, w->to)->withdrawn = strcmp(w->to, o->who) == 0 ? o : NULL;
-    } else {
-        match_carry_out(m, one, o);
-    }
-}
-
-/* A withdrawn order has no link to its booking. */
-static void take_booked_share(struct match *m, const struct line *one, struct match_order *o)
-{
-    if (o->state == MATCH_WITHDRAWN) {
-        o->ref = one->ref;
-        (void)match_word_on(m, one); /* the command that assigned it may be repeated */
-    }
-}
-
-static void take_batch(struct match *m, const struct line *l, struct batch b, bool again)
-{
-    char amount[SEPA_AMOUNT_SIZE];
-    const char *name = b.first->batch;
-    const bool *included = find_included(m, l, &b);
-    if (included == NULL) {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "the batch %s was over %s; withdraw what the bank refused of it "
-                                 "(bank withdraw) and import again, or import its status report",
-                                 name, sepa_amount(b.standing, amount)));
-        return;
-    }
-    for (const struct match_order *o = b.first; o < b.end && !again; o++) {
-        if (o->state == MATCH_BOOKED && !bytes_equal(entry_ref(o->ref), entry_ref(l->ref)) &&
-            match_shown_before(m, l, o) == NULL) {
-            match_leave(m, l,
-                        arena_printf(&m->arena,
-                                     "the batch %s is booked already, as %s; if its file was sent "
-                                     "twice, --assign '%s=%s' books it again",
-                                     name, o->ref, l->ref, name));
-            return;
-        }
-    }
-    for (struct match_order *o = b.first; o < b.end; o++) {
-        const struct line one = match_batch_share(m, l, o);
-        const struct match_booking *booked = match_booked(m, one.ref);
-        if (booked != NULL && o->state == MATCH_OPEN && booked->cents != o->cents) {
-            match_leave(m, &one,
-                        "this reference is booked with another amount; compare with the bank");
-        } else if (booked != NULL || (o->state == MATCH_WITHDRAWN &&
-                                      match_booked(m, match_ref(m, one.ref, "s", 1)) != NULL)) {
-            m->there++;
-            take_booked_share(m, &one, o);
-        } else if (!again && match_shown_before(m, l, o) != NULL) {
-            match_count_once(m, &one, match_shown_before(m, l, o));
-        } else if (included[o - b.first]) {
-            take_share(m, &one, o);
-        }
-    }
-}
-
-void match_batch_take(struct match *m, const struct line *l, struct match_order *first,
-                      bool confirmed)
-{
-    const struct batch b = batch_at(m, first);
-    if ((l->cents > 0) != (b.all > 0)) {
-        take_batch_return(m, l, b, confirmed);
-    } else {
-        take_batch(m, l, b, confirmed);
-    }
-}
-
-/* Whether an earlier import has taken this entry as the batch, without booking all of it. */
-static bool was_taken(struct match *m, const struct line *l, const struct batch *b)
-{
-    for (const struct match_order *o = b->first; o < b->end; o++) {
-        const struct line one = match_batch_share(m, l, o);
-        const bool booked = o->state == MATCH_BOOKED && strcmp(o->ref, one.ref) == 0;
-        if (booked || match_rejected_order_of(m, &one) == o) {
-            return true;
+    for (const struct match_order *o = first; o < end; o++) {
+        for (size_t i = match_is_rejected(o) ? count : 0; i-- > 0 && count < SUMS_MAX;) {
+            const int64_t sum = sums[i] + o->cents;
+            if (sum == cents) {
+                return true;
+            }
+            if (llabs(sum) < llabs(cents) &&
+                map_put(&known, bytes_of(&sum, sizeof sum), sums) == NULL) {
+                sums[count++] = sum;
+            }
         }
     }
     return false;
 }
 
-struct match_order *match_batch_find(struct match *m, const struct line *l, bool *ret_certain)
+static bool is_executed(struct match *m, const struct match_item *item, const struct match_order *o,
+                        bool with_withdrawn)
+{
+    return o->state == MATCH_OPEN || (with_withdrawn && o->state == MATCH_WITHDRAWN &&
+                                      o->rejection == NULL && !shares_has_order(m, item, o));
+}
+
+static int64_t executed_cents(struct match *m, const struct match_item *item,
+                              struct match_order *batch, bool with_withdrawn)
+{
+    const struct match_order *end = match_batch_end(m, batch);
+    int64_t cents = 0;
+    for (const struct match_order *o = batch; o < end; o++) {
+        cents += is_executed(m, item, o, with_withdrawn) ? o->cents : 0;
+    }
+    return cents;
+}
+
+static bool fits(struct match *m, const struct match_item *item, struct match_order *batch,
+                 int64_t executed)
+{
+    return (batch->cents > 0) == (item->cents > 0) &&
+           (executed == item->cents ||
+            is_rejected_sum(batch, match_batch_end(m, batch), item->cents - executed));
+}
+
+struct match_order *match_find_batch(struct match *m, const struct match_item *item)
 {
     struct match_order *found = NULL;
-    size_t count = 0;
-    *ret_certain = false;
-    for (size_t at = 0; at < m->order_count;) {
-        struct match_order *o = &m->orders[at];
-        const struct batch b = batch_at(m, o);
-        const bool may_be_gross = b.standing != b.all && (l->cents > 0) == (b.all > 0) &&
-                                  llabs(l->cents) > llabs(b.standing) &&
-                                  llabs(l->cents) <= llabs(b.all);
-        at += (size_t)(b.end - o);
-        if (abs(l->day - o->due) > LATE_DAYS && !l->movement->booked) {
+    struct bytes name;
+    void *value = NULL;
+    for (size_t at = 0; map_next(&m->by_batch, &at, &name, &value);) {
+        struct match_order *batch = value;
+        if (!match_is_near_due(batch, item->line->day)) {
             continue;
         }
-        if (may_be_gross && was_taken(m, l, &b)) {
-            *ret_certain = true;
-            return o;
-        }
-        const bool fits = b.open && b.standing == l->cents;
-        const bool fits_gross = may_be_gross && b.rejected && (b.open || b.standing == 0) &&
-                                find_included(m, l, &b) != NULL;
-        if ((fits || fits_gross) && abs(l->day - o->due) <= LATE_DAYS) {
-            found = o;
-            count++;
+        const int64_t open = executed_cents(m, item, batch, false);
+        if ((open != 0 || item->is_rest) && fits(m, item, batch, open)) {
+            if (found != NULL) {
+                return NULL;
+            }
+            found = batch;
         }
     }
-    return count == 1 ? found : NULL;
+    return found;
+}
+
+/* ---- rejected orders ---- */
+
+static void await_take_backs(struct match *m, struct match_item *item, struct match_order *batch)
+{
+    const struct match_order *end = match_batch_end(m, batch);
+    item->why = arena_printf(&m->arena,
+                             "it is the share of rejected orders in the batch %s; import the "
+                             "statement on which the bank takes it back",
+                             batch->batch);
+    map_put(&m->credits, bytes_text(batch->batch), item);
+    for (const struct match_order *o = batch; o < end; o++) {
+        if (match_is_rejected(o)) {
+            match_name(m, item, o->holder);
+        }
+    }
+}
+
+void match_await_take_back(struct match *m, struct match_item *item, const struct match_order *o)
+{
+    item->why = arena_printf(&m->arena,
+                             "it is the rejected order %s; import the statement on which the bank "
+                             "takes it back",
+                             o->id);
+    map_put(&m->credits, bytes_text(o->id), item);
+}
+
+bool match_cancel_rejected(struct match *m, struct match_item *item, const struct match_order *o)
+{
+    struct match_item *own = map_get(&m->credits, bytes_text(o->id));
+    struct match_item *credit = own != NULL ? own : map_get(&m->credits, bytes_text(o->batch));
+    struct match_order *batch = map_get(&m->by_batch, bytes_text(o->batch));
+    if (credit == NULL || credit->is_assigned || llabs(credit->cents) < llabs(o->cents)) {
+        return false;
+    }
+    const size_t first = m->step_count;
+    (void)shares_set_aside(m, own != NULL ? own : shares_item_of_order(m, credit, o),
+                           SHARE_REJECTED, o->cents);
+    shares_set_aside(m, item, SHARE_REJECTED, -o->cents)->order = o;
+    shares_join(m, first);
+    struct match_item *rest = shares_settle(m, credit, o->cents);
+    if (rest != NULL) {
+        await_take_backs(m, rest, batch);
+    }
+    return true;
+}
+
+/* ---- booking ---- */
+
+bool match_take_batch(struct match *m, struct match_item *item, struct match_order *batch,
+                      bool has_id)
+{
+    const int64_t open = executed_cents(m, item, batch, false);
+    const int64_t all = has_id ? executed_cents(m, item, batch, true) : open;
+    const bool fits_open = fits(m, item, batch, open);
+    const bool fits_all = all != open && fits(m, item, batch, all);
+    if (fits_open == fits_all) {
+        return false;
+    }
+    const struct match_order *end = match_batch_end(m, batch);
+    for (struct match_order *o = batch; o < end; o++) {
+        if (is_executed(m, item, o, fits_all)) {
+            shares_carry_out(m, shares_item_of_order(m, item, o), o);
+        }
+    }
+    const int64_t cents = fits_all ? all : open;
+    struct match_item *rest = cents == 0 ? item : shares_settle(m, item, cents);
+    if (rest != NULL) {
+        await_take_backs(m, rest, batch);
+    }
+    return true;
 }

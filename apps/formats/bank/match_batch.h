@@ -1,23 +1,36 @@
-/* One entry of a statement for a whole batch of orders (apps/formats/bank/match.h). A batch is
- * given by its first order. */
+/* One line for a whole batch, and the two lines of a rejected order (apps/formats/bank/match.h).
+ *
+ * A bank books a batch net, without its rejected orders, or gross, and then takes them back. The
+ * credit and the take-back of such an order wait for each other, and are then both set aside. So its
+ * debtor never appears to have paid. */
 #ifndef APPS_FORMATS_BANK_MATCH_BATCH_H
 #define APPS_FORMATS_BANK_MATCH_BATCH_H
 
-#include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/match.h"
 
-/* The part of such an entry that belongs to one order. */
-struct line match_batch_share(struct match *m, const struct line *l, const struct match_order *o);
+/* A batch is given by its first order. Returns the order after its last. */
+struct match_order *match_batch_end(const struct match *m, struct match_order *batch);
 
-/* Books the orders, or returns them if the entry has the opposite direction. confirmed: a person
- * says that it is this batch, even if the bank has carried it out twice. */
-void match_batch_take(struct match *m, const struct line *l, struct match_order *first,
-                      bool confirmed);
+/* Books the item as the batch, if its open orders and some rejected ones add up to it. With
+ * `has_id`, it may also have the withdrawn ones. Otherwise returns false. */
+bool match_take_batch(struct match *m, struct match_item *item, struct match_order *batch,
+                      bool has_id);
 
-/* Gives the entry's reason to the orders that an earlier import has returned with it. */
-void match_batch_note_reason(struct match *m, const struct line *l, struct match_order *first);
+/* The only batch that is due within ten days and that the item fits, or NULL. */
+struct match_order *match_find_batch(struct match *m, const struct match_item *item);
 
-/* The batch of an entry without an id: the one unfinished batch with its amount and about its day.
- * NULL: none, or several. *ret_certain: an earlier import has taken the entry as this batch. */
-struct match_order *match_batch_find(struct match *m, const struct line *l, bool *ret_certain);
+/* Lets the item wait as the credit of that rejected order. */
+void match_await_take_back(struct match *m, struct match_item *item, const struct match_order *o);
+
+/* Sets the order's amount of the item aside, together with its credit. False if none waits. */
+bool match_cancel_rejected(struct match *m, struct match_item *item, const struct match_order *o);
+
+static inline bool match_is_rejected(const struct match_order *o)
+{
+    return o->state == MATCH_WITHDRAWN && o->rejection != NULL;
+}
+
+/* Whether a bank may book the order on that day without anybody being surprised. */
+bool match_is_near_due(const struct match_order *o, int32_t day);
 
 #endif

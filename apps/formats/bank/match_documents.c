@@ -14,6 +14,7 @@ struct key {
 struct spelling {
     const struct match_document *document;
     size_t runs; /* typed in more runs than these, it needs the amount */
+    bool is_shortened;
     struct spelling *next;
 };
 
@@ -84,12 +85,13 @@ static void add_document(struct map *index, const struct match_document *d, stru
         return;
     }
     const bool distinctive = full.has_letter && !d->needs_amount;
-    add_spelling(index, &full, (struct spelling){d, distinctive ? full.runs : 0, NULL}, a);
+    add_spelling(index, &full,
+                 (struct spelling){.document = d, .runs = distinctive ? full.runs : 0}, a);
     if (unpadded.size < full.size && unpadded.size >= SHORTENED_LENGTH_MIN) {
-        add_spelling(index, &unpadded, (struct spelling){.document = d}, a);
+        add_spelling(index, &unpadded, (struct spelling){.document = d, .is_shortened = true}, a);
     }
     if (unprefixed.size < full.size && unprefixed.size >= SHORTENED_LENGTH_MIN) {
-        add_spelling(index, &unprefixed, (struct spelling){.document = d}, a);
+        add_spelling(index, &unprefixed, (struct spelling){.document = d, .is_shortened = true}, a);
     }
 }
 
@@ -108,13 +110,14 @@ static struct named find_next(const struct map *index, const char **at, int64_t 
     const char *end = *at;
     (void)next_run(at);
     while (append(&k, next_run(&end))) {
-        struct named found = {0};
+        struct named found = {.is_shortened = true};
         const bool telling = k.has_letter || k.size >= SHORTENED_LENGTH_MIN;
         const struct spelling *s = telling ? map_get(index, bytes_of(k.text, k.size)) : NULL;
         for (; s != NULL; s = s->next) {
             if (k.runs <= s->runs || s->document->cents == cents) {
                 named_add(&found, s->document->who);
                 found.needs_account |= s->document->needs_account;
+                found.is_shortened &= s->is_shortened;
             }
         }
         if (found.who != NULL) {
@@ -127,13 +130,14 @@ static struct named find_next(const struct map *index, const char **at, int64_t 
 
 struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p)
 {
-    struct named all = {0};
+    struct named all = {.is_shortened = true};
     for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
         const struct named one = find_next(&c->by_number, &at, p->cents);
         if (one.who != NULL) {
             named_add(&all, one.who);
             all.several |= one.several;
             all.needs_account |= one.needs_account;
+            all.is_shortened &= one.is_shortened;
         }
     }
     return all;

@@ -9,6 +9,7 @@ struct named {
     const char *who; /* NULL: nobody */
     bool several;
     bool needs_account; /* as in match_document */
+    bool is_shortened;  /* the text has no complete number, so it is only a suggestion */
 };
 
 void named_add(struct named *n, const char *who);

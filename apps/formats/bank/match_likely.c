@@ -6,16 +6,16 @@
 #include "apps/formats/bank/match_payer.h"
 #include "base/compare.h"
 
-/* The payments that are left with one account, or with one name. */
+/* The payments that wait with one account, or with one name. */
 struct sharing {
-    struct match_left *left;
+    struct match_item *item;
     struct sharing *next;
 };
 
 enum { WORDS_MAX = SEPA_NAME_SIZE / 2 + 1 };
 
 /* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
- * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty
+ * `omitted` is item out, since banks drop middle names; WORDS_MAX omits none. The result is empty
  * if there is no such word. */
 static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAME_SIZE + 1])
 {
@@ -45,24 +45,24 @@ static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAM
     return bytes_of(ret, size);
 }
 
-static void suggest(struct match_left *left, const char *who)
+static void suggest(struct match_item *item, const char *who)
 {
     size_t at = 0;
-    while (at < MATCH_LIKELY_MAX && left->likely[at] != NULL &&
-           strcmp(left->likely[at], who) != 0) {
+    while (at < MATCH_LIKELY_MAX && item->likely[at] != NULL &&
+           strcmp(item->likely[at], who) != 0) {
         at++;
     }
     if (at < MATCH_LIKELY_MAX) {
-        left->likely[at] = who;
+        item->likely[at] = who;
     }
 }
 
-static void index_left(struct match *m, struct map *index, struct bytes key,
-                       struct match_left *left)
+static void index_waiting(struct match *m, struct map *index, struct bytes key,
+                          struct match_item *item)
 {
     if (key.size > 0) {
         struct sharing *added = arena_new(&m->arena, 1, sizeof *added);
-        added->left = left;
+        added->item = item;
         added->next = map_put(index, key, added);
     }
 }
@@ -71,7 +71,7 @@ static void suggest_to_all(struct match *m, const struct match_contract *c, cons
                            const char *who)
 {
     for (; s != NULL; s = s->next) {
-        suggest(s->left,
+        suggest(s->item,
                 m->contract_count == 1 ? who : arena_printf(&m->arena, "%s/%s", c->name, who));
     }
 }
@@ -113,16 +113,14 @@ void match_likely_mark(struct match *m)
     struct map by_name;
     map_init(&by_iban, 0, 0);
     map_init(&by_name, 0, 0);
-    for (size_t i = 0; i < m->left_count; i++) {
-        struct match_left *left = &m->left[i];
-        struct camt_payment text_only = *left->payment;
-        text_only.iban[0] = '\0';
-        const char *named = match_payer(m, &text_only).who;
-        if (named != NULL) {
-            suggest(left, named);
+    for (size_t i = 0; i < m->waiting_count; i++) {
+        struct match_item *item = m->waiting[i];
+        const struct payer named = match_payer_by_text(m, item->payment);
+        if (named.who != NULL || named.suggested != NULL) {
+            suggest(item, named.who != NULL ? named.who : named.suggested);
         }
-        index_left(m, &by_iban, bytes_text(left->payment->iban), left);
-        index_left(m, &by_name, name_key(left->payment->name, WORDS_MAX, key), left);
+        index_waiting(m, &by_iban, bytes_text(item->payment->iban), item);
+        index_waiting(m, &by_name, name_key(item->payment->name, WORDS_MAX, key), item);
     }
     for (size_t i = 0; i < m->contract_count && by_iban.count > 0; i++) {
         suggest_holders(m, &m->contracts[i], &by_iban, false);

@@ -13,6 +13,7 @@ enum evidence { NO_EVIDENCE, BY_ACCOUNT, BY_NAME, BY_NUMBER };
 /* The payer according to one contract. */
 struct verdict {
     const char *who, *why;
+    const char *suggested;
     enum evidence evidence;
 };
 
@@ -103,27 +104,6 @@ void match_payer_done(struct match *m)
         map_done(&m->contracts[i].by_number);
         map_done(&m->contracts[i].bill_by_iban);
     }
-}
-
-static const struct sepa_holder *holder_of(const struct match *m, const struct match_order *o)
-{
-    return map_get(&m->contracts[match_contract_of(m, o->who)].by_party, bytes_text(o->holder));
-}
-
-bool match_payer_lists_holder(const struct match *m, const struct match_order *o)
-{
-    return holder_of(m, o) != NULL;
-}
-
-bool match_payer_holds(const struct match *m, const struct camt_payment *p,
-                       const struct match_order *o)
-{
-    const struct sepa_holder *h = holder_of(m, o);
-    if (h == NULL) {
-        return false;
-    }
-    return p->mandate[0] != '\0' ? strcasecmp(p->mandate, h->mandate) == 0
-                                 : p->iban[0] != '\0' && strcmp(p->iban, h->iban) == 0;
 }
 
 /* "c01" and "20260017" are written on purpose; "home" and "2026" may stand in any text. */
@@ -228,6 +208,7 @@ static struct verdict by_text(struct match *m, const struct match_contract *c,
     struct named text = named_in_text(c, p);
     struct verdict v = {.evidence = c->holders_pay ? BY_NAME : BY_NUMBER};
     const struct named quoted = match_documents_find(c, p);
+    const bool is_guess = text.who == NULL && quoted.is_shortened;
     if (quoted.who != NULL && (c->holders_pay || text.who == NULL)) {
         named_add(&text, quoted.who);
         text.several |= quoted.several;
@@ -242,6 +223,9 @@ static struct verdict by_text(struct match *m, const struct match_contract *c,
                              text.who, account->who);
     } else if (account == NULL && quoted.needs_account) {
         v.why = "its text quotes a credit note, so it may come from the seller or the buyer";
+    } else if (account == NULL && is_guess) {
+        v.why = arena_printf(&m->arena, "its text has only part of a number of %s", text.who);
+        v.suggested = text.who;
     } else {
         v.who = text.who;
     }
@@ -352,7 +336,8 @@ static struct payer find_payer(struct match *m, const struct camt_payment *p, bo
     for (size_t i = 0; i < m->contract_count; i++) {
         const struct match_contract *c = &m->contracts[i];
         const struct verdict v = judge(m, c, p, now);
-        struct payer one = {.why = v.why};
+        struct payer one = {.why = v.why,
+                            .suggested = v.suggested == NULL ? NULL : qualified(m, c, v.suggested)};
         if (v.who != NULL && is_office(c, v.who)) {
             one.why = arena_printf(&m->arena, "it comes from %s, and may be funding", v.who);
         } else if (v.who != NULL) {
@@ -371,12 +356,14 @@ static struct payer find_payer(struct match *m, const struct camt_payment *p, bo
     return best;
 }
 
-struct payer match_payer(struct match *m, const struct camt_payment *p)
+struct payer match_payer_by_text(struct match *m, const struct camt_payment *p)
 {
-    return find_payer(m, p, false);
+    struct camt_payment text_only = *p;
+    text_only.iban[0] = '\0';
+    return find_payer(m, &text_only, false);
 }
 
-struct payer match_payer_now(struct match *m, const struct camt_payment *p)
+struct payer match_payer(struct match *m, const struct camt_payment *p)
 {
     const char *advance = find_advance(m, p);
     if (advance != NULL) {

@@ -2,352 +2,227 @@
 
 #include <stdlib.h>
 
-#include "apps/formats/bank/match_payer.h"
-#include "apps/formats/bank/match_rejected.h"
-#include "apps/formats/bank/match_twins.h"
+#include "apps/formats/bank/match_batch.h"
+#include "apps/formats/bank/match_keys.h"
 #include "apps/formats/bank/returns.h"
-#include "base/require.h"
+#include "apps/formats/bank/status_match.h"
 
-void match_take_fee(struct match *m, const struct line *l)
+void match_take_fee(struct match *m, struct match_item *item)
 {
     if (m->fees != NULL) {
-        match_book_unless_twin(m, l, m->fees, false);
-    } else if (m->skips_fees) {
-        m->skipped_cents += l->cents;
+        match_book_unless_entered(m, item, m->fees);
+    } else if (m->skips_fees && item->line->account != NULL) {
+        (void)shares_set_aside(m, item, SHARE_UNRELATED, item->cents);
+        item->is_assigned = true;
     } else {
-        match_ask(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)",
-                  m->fee_hint);
+        item->why = "it is a fee of the bank; for all of them, give --fees WHO or --skip fees";
     }
 }
 
-static bool is_left(const struct match *m, const char *ref)
+static void settle_with_fee(struct match *m, struct match_item *item, int64_t returned)
 {
-    for (size_t i = 0; i < m->left_count; i++) {
-        if (strcmp(m->left[i].booking.ref, ref) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Another statement may have shown the same take-back, and so the same fee. */
-static void take_fee_of_take_back(struct match *m, const struct line *l,
-                                  const struct match_order *o)
-{
-    const char *rival = NULL;
-    for (const struct take_back_ref *t = match_rejected_take_back_refs(m, o); t != NULL;
-         t = t->next) {
-        const char *ref = match_ref(m, t->ref, "f", 0);
-        const struct match_booking *b = match_current(m, ref);
-        if (b != NULL && !b->undone && b->cents == l->cents) {
-            match_total_once(m, l, duplicates_find(m, ref));
-            return;
-        }
-        if (b != NULL || is_left(m, ref)) {
-            rival = ref;
-        }
-    }
-    if (rival == NULL || (m->fees == NULL && m->skips_fees)) {
-        match_take_fee(m, l);
-    } else {
-        match_ask_duplicate(m, l, rival,
-                            arena_printf(&m->arena,
-                                         "another statement has shown the fee of this take-back "
-                                         "as %s",
-                                         rival));
+    struct match_item *fee = shares_settle(m, item, returned);
+    if (fee != NULL) {
+        match_take_fee(m, fee);
     }
 }
 
-/* If it was left because it is booked as an entry of its own, the user says that it is. */
-static void skip_fee(struct match *m, const struct line *l)
+/* ---- the booking that a return takes back ---- */
+
+static struct booked *standing_booking(const struct match *m, const struct match_order *o)
 {
-    const char *twin = match_claim_twin(m, l, m->fees, false);
-    if (twin == NULL) {
-        match_skip(m, l);
-    } else {
-        match_decide(m, l, NULL);
-        match_total_once(m, l, duplicates_find(m, twin));
-    }
+    struct booked *b = shares_booking_of(m, o);
+    return b != NULL && !b->booking.undone ? b : NULL;
 }
 
-/* `taken_back` is the withdrawn order of a take-back, and NULL for other returns. */
-static void take_rest(struct match *m, struct line l, int64_t returned,
-                      const struct match_word *inherited, const struct match_order *taken_back)
+/* A party's debt and hold are the same, whichever of her equal debits comes back. The terms of a
+ * bill and the claims in a transfer are not. */
+static bool is_interchangeable(const struct match *m, const struct match_order *o)
 {
-    require(l.cents <= returned); /* a fee is never a credit */
-    l.cents -= returned;
-    l.ref = match_ref(m, l.ref, "f", 0);
-    if (l.cents == 0) {
-        return;
-    }
-    const struct match_word *w = match_word_on(m, &l);
-    if (w == NULL) {
-        w = inherited;
-    }
-    if (match_take_change(m, &l, w)) {
-        return;
-    }
-    const struct match_booking *booked = match_booked(m, l.ref);
-    if (booked != NULL) {
-        if (w != NULL && w->to != NULL && booked->cents == l.cents) {
-            match_correct(m, l, w->to);
-        } else if (w != NULL && w->to != NULL) {
-            match_leave(m, &l,
-                        "this reference is booked with another amount; compare with the bank");
-        }
-        return;
-    }
-    l.is_return_fee = true;
-    l.distinct = w != NULL && w->distinct;
-    if (w != NULL && w->to == NULL && !w->distinct) {
-        skip_fee(m, &l);
-    } else if (w != NULL && w->to != NULL) {
-        match_book(m, &l, w->to);
-    } else if (taken_back != NULL && !l.distinct) {
-        take_fee_of_take_back(m, &l, taken_back);
-    } else {
-        match_take_fee(m, &l);
-    }
+    return o->cents > 0 && m->contracts[match_contract_of(m, o->who)].holders_pay;
 }
 
-void match_take_rest(struct match *m, struct line l, int64_t returned,
-                     const struct match_word *inherited)
+/* An earlier return without an id may have taken this order's place. */
+static struct booked *find_equal_booking(struct match *m, const struct match_order *o)
 {
-    take_rest(m, l, returned, inherited, NULL);
-}
-
-static bool has_amount_of(const struct line *l, const struct match_order *o)
-{
-    if ((o->cents > 0) == (l->cents > 0)) {
-        return false;
-    }
-    return o->cents == -l->cents || o->cents == -(l->cents + l->payment->charges) ||
-           llabs(o->cents) == l->payment->instructed;
-}
-
-/* A booked return that an entry may show a second time. */
-struct repeated_return {
-    const char *ref;                 /* NULL if there is none */
-    const struct match_order *order; /* one with its party and amount */
-};
-
-static struct repeated_return claim_return_like(struct match *m, const struct line *l,
-                                                const struct match_order *o)
-{
-    struct line back = *l;
-    back.cents = -o->cents;
-    if ((l->cents > 0) == (o->cents > 0) || l->cents > back.cents) {
-        return (struct repeated_return){0};
-    }
-    return (struct repeated_return){match_claim_twin_return(m, &back, o->who), o};
-}
-
-/* `o` is NULL if the entry names no order, and none is left that it could return. */
-static struct repeated_return claim_repeated_return(struct match *m, const struct line *l,
-                                                    const struct match_order *o)
-{
-    if (o != NULL) {
-        return claim_return_like(m, l, o);
-    }
-    struct repeated_return found = {0};
-    if (!return_is_claimed(l->payment)) {
-        return found;
-    }
-    while (found.ref == NULL && (o = match_next_order(m, NULL, o)) != NULL) {
-        const bool fits =
-            has_amount_of(l, o) || llabs(o->cents + l->cents) <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
-        if (fits && match_payer_holds(m, l->payment, o)) {
-            found = claim_return_like(m, l, o);
+    struct booked *found = NULL;
+    for (const struct order_link *l = shares_orders_of(m, o->who); l != NULL; l = l->next) {
+        struct booked *b = l->order->cents == o->cents ? standing_booking(m, l->order) : NULL;
+        if (b != NULL && l->order->due <= o->due && is_interchangeable(m, o)) {
+            found = b;
         }
     }
     return found;
 }
 
-bool match_ask_repeated_return(struct match *m, const struct line *l, const struct match_order *o)
+/* A withdrawn order that the bank has executed is booked as her own payment. */
+static struct booked *find_own_payment(const struct match *m, const struct match_order *o)
 {
-    if (o != NULL) {
-        const struct match_booking *b = o->state == MATCH_BOOKED ? match_booked(m, o->ref) : NULL;
-        if (b == NULL || b->undone) {
-            return false; /* match_take_return undoes nothing then */
+    struct booked *found = NULL;
+    struct bytes key;
+    void *value = NULL;
+    for (size_t at = 0; map_next(&m->by_ref, &at, &key, &value);) {
+        struct booked *b = value;
+        const struct match_booking *k = &b->booking;
+        const int32_t days = abs(k->day - o->due);
+        if (k->cents == o->cents && !k->undone && b->order == NULL && days < LINE_WEEK &&
+            strcmp(k->who, o->who) == 0 &&
+            (found == NULL || days < abs(found->booking.day - o->due))) {
+            found = b;
         }
     }
-    const struct repeated_return twin = claim_repeated_return(m, l, o);
-    if (twin.ref == NULL) {
+    return found;
+}
+
+static struct booked *find_booking(struct match *m, const struct match_order *o)
+{
+    if (o->state == MATCH_WITHDRAWN) {
+        return find_own_payment(m, o);
+    }
+    struct booked *b = standing_booking(m, o);
+    return b != NULL || o->state == MATCH_OPEN ? b : find_equal_booking(m, o);
+}
+
+/* ---- returns ---- */
+
+static bool is_believable(struct match *m, struct match_item *item, const struct match_order *o)
+{
+    char amounts[2][SEPA_AMOUNT_SIZE];
+    const int64_t fee = -(o->cents + item->cents);
+    if (fee < 0) {
+        item->why = arena_printf(&m->arena, "it returns only part of the order %s of %s for %s",
+                                 o->id, o->who, sepa_amount(llabs(o->cents), amounts[0]));
         return false;
     }
-    match_ask_duplicate(m, l, twin.ref,
-                        arena_printf(&m->arena, "an equal return of %s is booked already, as %s",
-                                     twin.order->who, twin.ref));
-    return true;
+    if (fee == 0 || item->is_decided ||
+        (item->payment->cents == item->cents && return_is_proven(item->payment, o->cents))) {
+        return true;
+    }
+    item->why = arena_printf(&m->arena,
+                             "it refers to the order %s of %s for %s, but the bank does not state "
+                             "a return with charges of %s",
+                             o->id, o->who, sepa_amount(llabs(o->cents), amounts[0]),
+                             sepa_amount(fee, amounts[1]));
+    const bool is_likely =
+        return_is_claimed(item->payment) && fee <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
+    item->suggestion = is_likely ? o->id : o->who;
+    return false;
 }
 
-bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
-                              const struct match_word *skip)
+void match_take_return(struct match *m, struct match_item *item, struct match_order *o)
 {
-    const struct repeated_return twin = claim_repeated_return(m, l, o);
-    if (twin.ref == NULL) {
+    if (!is_believable(m, item, o)) {
+        return;
+    }
+    if (match_is_rejected(o) && match_cancel_rejected(m, item, o)) {
+        o->rejection = return_code_prefer(o->rejection, return_code_of(item->payment));
+        settle_with_fee(m, item, -o->cents);
+        return;
+    }
+    struct booked *b = find_booking(m, o);
+    if (b == NULL) {
+        const char *state = o->state == MATCH_BOOKED
+                                ? "is returned already"
+                                : "no statement has shown yet; import the one that has it, too";
+        item->why = arena_printf(&m->arena, "it returns the order %s of %s, which %s", o->id,
+                                 o->who, state);
+    } else if (item->is_decided || !match_wait_if_entered(m, item, o->who)) {
+        shares_return(m, item, b, return_code_prefer(return_code_of(item->payment), o->rejection));
+        settle_with_fee(m, item, -o->cents);
+    }
+}
+
+/* If the bank states the original amount, no other fits. */
+static bool has_amount_of(const struct match_item *item, const struct match_order *o)
+{
+    const struct camt_payment *p = item->payment;
+    if ((o->cents > 0) == (item->cents > 0)) {
         return false;
     }
-    struct line back = *l;
-    back.cents = -twin.order->cents;
-    const struct match_booking *fee = match_booked(m, match_ref(m, twin.ref, "f", 0));
-    match_decide(m, l, NULL);
-    if (fee != NULL && back.cents + fee->cents == l->cents) {
-        match_count_once(m, l, duplicates_find(m, twin.ref));
-    } else {
-        match_count_once(m, &back, duplicates_find(m, twin.ref));
-        match_take_rest(m, *l, back.cents, skip);
+    if (p->instructed != 0 && p->instructed != llabs(item->cents)) {
+        return llabs(o->cents) == p->instructed;
     }
-    return true;
+    return o->cents == -item->cents || o->cents == -(item->cents + p->charges);
 }
 
-/* The likelier answer comes first. */
-static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
+static bool awaits_take_back(struct match *m, const struct match_item *item,
+                             const struct match_order *o)
 {
-    char texts[2][SEPA_AMOUNT_SIZE];
-    const int64_t fee_cents = llabs(o->cents + l->cents);
-    const char *ordered = sepa_amount(llabs(o->cents), texts[0]);
-    const char *fee = sepa_amount(fee_cents, texts[1]);
-    const char *why = NULL;
-    if (return_is_claimed(l->payment) && fee_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX) {
-        why = arena_printf(
-            &m->arena,
-            "it refers to the order %s of %s for %s, but the bank does not state a return with "
-            "charges of %s; --assign '%s=%s' makes the whole order due again and books a fee of "
-            "%s; if it was not returned, give --assign '%s=WHO' or --skip '%s'",
-            o->id, o->who, ordered, fee, l->ref, o->id, fee, l->ref, l->ref);
-    } else {
-        why = arena_printf(&m->arena,
-                           "it refers to the order %s of %s for %s, but the bank does not state a "
-                           "return with charges of %s; for a refund or other payment, give "
-                           "--assign '%s=%s' (or another party) or --skip '%s'; --assign '%s=%s' "
-                           "makes the whole order due again and books a fee of %s",
-                           o->id, o->who, ordered, fee, l->ref, o->who, l->ref, l->ref, o->id, fee);
-    }
-    match_leave(m, l, why)->return_of = o->id;
+    const char *code = return_code_of(item->payment);
+    return o->rejection != NULL && (code == NULL || strcmp(code, o->rejection) == 0) &&
+           (match_is_rejected(o) ? match_is_near_due(o, item->line->day)
+                                 : standing_booking(m, o) != NULL);
 }
 
-void match_take_return(struct match *m, const struct line *l, struct match_order *o)
+static bool may_be_returned(struct match *m, const struct match_item *item,
+                            const struct match_order *o)
 {
-    const bool withdrawn = o->state == MATCH_WITHDRAWN;
-    struct match_booking *b =
-        withdrawn ? match_rejected_booked_share(m, o, l->confirmed) : match_booked(m, o->ref);
-    if (o->state == MATCH_OPEN) {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "it returns the order %s, which no statement has shown yet; "
-                                 "import the one that has it, too",
-                                 o->id));
-    } else if (b == NULL ? !withdrawn : b->undone) {
-        match_ask(m, l,
-                  arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id,
-                               o->who, b == NULL ? "withdrawn" : "returned already"),
-                  NULL);
-    } else if (l->cents > -(b != NULL ? b->cents : o->cents)) {
-        match_ask(m, l,
-                  arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
-                               o->id, o->who),
-                  NULL);
-    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents) &&
-               match_rejected_order_of(m, l) != o) {
-        ask_return(m, l, o);
-    } else if (b == NULL) {
-        if (match_rejected_take(m, l, o)) {
-            take_rest(m, *l, -o->cents, NULL, o);
-        }
-    } else {
-        int64_t returned = -b->cents;
-        o->return_code = return_code_prefer(return_code_of(l->payment), o->rejection);
-        match_undo(m, *l, b)->booking.return_code = o->return_code;
-        match_take_rest(m, *l, returned, NULL);
-    }
-}
-
-/* How likely a return without an id is of an order. */
-enum likelihood { IMPOSSIBLE, SHOWN_BEFORE, SHARE_UNSEEN, BOOKED, AWAITED };
-
-/* A rejected order may have been ordered and booked again with the same amount. */
-static enum likelihood likelihood_of(const struct match *m, const struct line *l,
-                                     const struct match_order *o)
-{
-    if (!has_amount_of(l, o)) {
-        return IMPOSSIBLE;
-    }
-    const struct match_booking *b = match_booked(m, o->ref);
-    if (b != NULL && b->undone) {
-        return IMPOSSIBLE;
-    }
+    const struct booked *b = standing_booking(m, o);
     if (b != NULL) {
-        return o->rejection != NULL ? AWAITED : BOOKED;
+        return b->booking.day <= item->line->day + LINE_WEEK;
     }
-    if (!match_rejected_cancels(m, o)) {
-        return IMPOSSIBLE;
-    }
-    if (match_rejected_has(m, o, -o->cents)) {
-        return match_rejected_may_repeat(m, l, o) ? SHOWN_BEFORE : IMPOSSIBLE;
-    }
-    const bool may_be_shown = match_rejected_booked_twin(m, o) != NULL;
-    return may_be_shown || match_rejected_has(m, o, o->cents) ? AWAITED : SHARE_UNSEEN;
+    /* A take-back may precede the credit. */
+    return o->state == MATCH_OPEN && !is_interchangeable(m, o) &&
+           match_is_near_due(o, item->line->day);
 }
 
-struct match_order *match_find_returned(const struct match *m, const struct line *l,
-                                        const char *who)
+static bool is_rival(const struct match *m, const struct match_order *a,
+                     const struct match_order *b)
+{
+    return a->cents != b->cents || strcmp(a->who, b->who) != 0 || !is_interchangeable(m, a);
+}
+
+struct match_order *match_find_returned(struct match *m, struct match_item *item,
+                                        const struct order_link *orders)
 {
     struct match_order *found = NULL;
-    for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
-        const enum likelihood likelihood = likelihood_of(m, l, o);
-        if (likelihood == IMPOSSIBLE || (who == NULL && !match_payer_holds(m, l->payment, o))) {
-            continue;
-        }
-        if (found != NULL && strcmp(found->who, o->who) != 0) {
-            return NULL;
-        }
-        const enum likelihood best = found == NULL ? IMPOSSIBLE : likelihood_of(m, l, found);
-        if (likelihood > best || (likelihood == best && o->due > found->due)) {
+    const struct match_order *rival = NULL;
+    bool is_awaited = false;
+    for (const struct order_link *l = orders; l != NULL; l = l->next) {
+        struct match_order *o = l->order;
+        const bool awaits = has_amount_of(item, o) && awaits_take_back(m, item, o);
+        if (awaits && !is_awaited) {
+            is_awaited = true;
             found = o;
+            rival = NULL;
+        } else if (awaits ||
+                   (!is_awaited && has_amount_of(item, o) && may_be_returned(m, item, o))) {
+            struct match_order *latest = found == NULL || o->due >= found->due ? o : found;
+            rival = found != NULL && is_rival(m, o, found) ? (latest == o ? found : o) : rival;
+            found = latest;
         }
     }
-    return found;
-}
-
-/* What the return would be if it is of this order, and how the user says so. */
-static const char *describe_choice(struct match *m, const struct line *l,
-                                   const struct match_order *o)
-{
-    char amount[SEPA_AMOUNT_SIZE];
-    const char *remark = likelihood_of(m, l, o) == SHOWN_BEFORE
-                             ? ", whose take-back another statement has shown"
-                             : "";
-    return arena_printf(&m->arena, "--assign '%s=%s' for the order of %s%s", l->ref, o->id,
-                        sepa_amount(llabs(o->cents), amount), remark);
-}
-
-/* Whether the books come out differently, depending on which of the two it is of. */
-static bool is_rival(const struct match *m, const struct line *l, const struct match_order *o,
-                     const struct match_order *likeliest)
-{
-    const enum likelihood likelihood = likelihood_of(m, l, o);
-    if (likelihood == IMPOSSIBLE) {
-        return false;
+    if (found == NULL) {
+        item->why = "it is a return, and has neither the id nor the amount of a booked order";
+    } else if (rival != NULL) {
+        item->why = arena_printf(&m->arena, "it may return the order %s of %s, or %s of %s",
+                                 found->id, found->who, rival->id, rival->who);
+        item->suggestion = found->id;
     }
-    if (o->cents != likeliest->cents) {
-        return true; /* one fits with the charges, and one without */
-    }
-    return likelihood == SHOWN_BEFORE && likelihood_of(m, l, likeliest) != SHOWN_BEFORE;
+    return rival == NULL ? found : NULL;
 }
 
-bool match_ask_which_returned(struct match *m, const struct line *l,
-                              const struct match_order *likeliest)
+void match_return_batch(struct match *m, struct match_item *item, struct match_order *batch)
 {
-    for (const struct match_order *o = NULL;
-         (o = match_next_order(m, likeliest->who, o)) != NULL;) {
-        if (is_rival(m, l, o, likeliest)) {
-            const char *question =
-                arena_printf(&m->arena, "this return fits two orders of %s; give %s, or %s", o->who,
-                             describe_choice(m, l, o), describe_choice(m, l, likeliest));
-            match_leave(m, l, question)->return_of = o->id;
-            return true;
+    const struct match_order *end = match_batch_end(m, batch);
+    const char *code = return_code_of(item->payment);
+    int64_t cents = 0;
+    for (const struct match_order *o = batch; o < end; o++) {
+        cents -= standing_booking(m, o) != NULL ? o->cents : 0;
+    }
+    if (cents == 0 || item->cents > cents) {
+        item->why = arena_printf(&m->arena, "it does not return all that is booked of the batch %s",
+                                 batch->batch);
+        return;
+    }
+    if (end - batch > 1 && (code == NULL || sepa_final_return(code) != NULL)) {
+        code = STATUS_UNSPECIFIED_REASON; /* it is about the office's own account */
+    }
+    for (const struct match_order *o = batch; o < end; o++) {
+        struct booked *b = standing_booking(m, o);
+        if (b != NULL) {
+            shares_return(m, shares_item_of_order(m, item, o), b, code);
         }
     }
-    return false;
+    settle_with_fee(m, item, cents);
 }

@@ -269,9 +269,10 @@ static bool parse_entry(struct reader *r)
     char iban[SEPA_ID_SIZE];
     char second_line[2 * SEPA_ID_SIZE];
     *p = (struct camt_payment){.untyped = true};
-    r->entry = (struct camt_entry){.value_dated = count_digits(at) != 10};
+    const bool has_booking_day = count_digits(at) == 10;
+    r->entry = (struct camt_entry){0};
     if (!parse_day(&at, &r->entry.day) ||
-        (!r->entry.value_dated && !parse_booking_day(&at, &r->entry.day))) {
+        (has_booking_day && !parse_booking_day(&at, &r->entry.day))) {
         return false;
     }
     at += strspn(at, " ");

@@ -258,7 +258,10 @@ bool statement_add(struct camt *c, struct camt_statement s)
     int64_t sum = s.opening;
     char texts[3][SEPA_AMOUNT_SIZE];
     s.count = c->entry_count - s.first;
-    for (size_t i = s.first; i < c->entry_count && !s.kept; i++) {
+    if (s.format != CAMT_TABLE) {
+        KEEP(s.source, bytes_text(s.format == CAMT_MT940 ? "MT940" : "camt"));
+    }
+    for (size_t i = s.first; i < c->entry_count; i++) {
         const int32_t day = c->entries[i].day;
         sum += c->entries[i].cents;
         if (!s.has_balances || s.format == CAMT_TABLE) {
@@ -270,7 +273,7 @@ bool statement_add(struct camt *c, struct camt_statement s)
             }
         }
     }
-    if (s.has_balances && !s.kept && sum != s.closing) {
+    if (s.has_balances && sum != s.closing) {
         find_fault(c->findings, &s.at, bytes_text(s.id),
                    "this statement opens with %s and its entries lead to %s, but it closes with "
                    "%s; fetch it from the bank again, without a filter",
@@ -282,6 +285,5 @@ bool statement_add(struct camt *c, struct camt_statement s)
     }
     c->statements = grown(c->statements, c->statement_count, sizeof *c->statements);
     c->statements[c->statement_count++] = s;
-    c->kept_count += s.kept;
     return true;
 }

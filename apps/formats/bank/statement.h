@@ -31,8 +31,7 @@ bool statement_add_single(struct camt *c, const struct place *at, struct camt_en
                           const struct camt_payment *p);
 bool statement_add_status(struct camt *c, const struct status_item *item);
 
-/* Adds a statement with the entries from s.first on, and checks its balances if it has them. The
- * check is skipped if s.kept is set, because only unbooked entries remain (kept.h). */
+/* Adds a statement with the entries from s.first on, and checks its balances if it has them. */
 bool statement_add(struct camt *c, struct camt_statement s);
 
 /* Reports that the statement lacks its closing balance if `has_opening`, or else its opening

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/status_verdict.h"
 #include "base/mem.h"
 #include "base/require.h"

@@ -7,7 +7,8 @@
 #ifndef APPS_FORMATS_BANK_STATUS_MATCH_H
 #define APPS_FORMATS_BANK_STATUS_MATCH_H
 
-#include "apps/formats/bank/match.h"
+#include "apps/formats/bank/camt.h"
+#include "apps/formats/bank/orders.h"
 
 /* ISO's "reason not specified", for a rejection without a code of the order's own. */
 #define STATUS_UNSPECIFIED_REASON "MS03"

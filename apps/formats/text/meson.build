@@ -4,7 +4,7 @@ text_deps = [rules_dep, input_dep, zip_dep, declare_dependency(sources: text_cat
 text_dep = declare_dependency(
   link_with: static_library(
     'text',
-    files('csv.c', 'locale.c', 'markup.c', 'name_list.c', 'spreadsheet.c', 'xlsx.c'),
+    files('csv.c', 'locale.c', 'markup.c', 'name_list.c', 'shell_word.c', 'spreadsheet.c', 'xlsx.c'),
     dependencies: text_deps,
   ),
   dependencies: text_deps,

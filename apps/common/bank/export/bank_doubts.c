@@ -5,7 +5,8 @@
 
 #define CAUSE_OUTDATED "outdated"
 #define CAUSE_LOST "lost"
-#define CAUSE_RETURN "unbooked_return"
+#define CAUSE_WAITING "unbooked"
+#define CAUSE_GAP "gap"
 #define CAUSE_RECEIPT "unbooked_receipt"
 #define CAUSE_LOWERED "lowered"
 
@@ -13,7 +14,7 @@ struct bank_doubts bank_doubts_new(void)
 {
     return (struct bank_doubts){.outdated = {.parties = json_object(), .periods = json_array()},
                                 .lost = {json_object(), json_object()},
-                                .returns = json_object(),
+                                .waiting = json_object(),
                                 .set_offs = json_object(),
                                 .lowered = json_object()};
 }
@@ -24,7 +25,7 @@ void bank_doubts_done(struct bank_doubts *d)
     json_decref(d->outdated.periods);
     json_decref(d->lost[false]);
     json_decref(d->lost[true]);
-    json_decref(d->returns);
+    json_decref(d->waiting);
     json_decref(d->set_offs);
     json_decref(d->lowered);
 }
@@ -72,33 +73,13 @@ bool bank_doubts_restores(const struct bank_export *x, const char *who, bool col
            bytes_has_prefix(bytes_text(batch), bytes_text(bank_export_name_prefix(x, collects)));
 }
 
-static bool is_given_as(const json_t *payment, const char *key, const char *value)
-{
-    return value != NULL && value[0] != '\0' && strcmp(json_get_text(payment, key), value) == 0;
-}
-
-void bank_doubts_add_return(struct bank_export *x, const char *ref, const json_t *payment)
-{
-    const struct bank_tables *b = x->tables;
-    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
-        const struct sepa_holder *account = holders_find(&b->holders, o->holder);
-        if (o->cents <= 0 || account == NULL) {
-            continue;
-        }
-        if (is_given_as(payment, "end_to_end", o->id) ||
-            is_given_as(payment, "mandate", account->mandate) ||
-            is_given_as(payment, "iban", account->iban)) {
-            json_set_text(x->doubts.returns, o->holder, ref);
-        }
-    }
-}
-
 bool bank_doubts_defer_set_off(struct bank_export *x, const char *who, int64_t cents)
 {
-    if (x->unbooked_receipts.count > 0) {
+    const bool waits = x->unbooked_receipts.count > 0 || x->doubts.gap != 0;
+    if (waits) {
         json_set_int(x->doubts.set_offs, who, cents);
     }
-    return x->unbooked_receipts.count > 0;
+    return waits;
 }
 
 /* ---- their causes ---- */
@@ -126,19 +107,33 @@ static struct bank_obstacle lost(struct bank_export *x, const char *batch)
                             batch)};
 }
 
-static struct bank_obstacle unbooked_return(struct bank_export *x, const char *ref)
+static struct bank_obstacle waiting(struct bank_export *x, const char *ref, const char *holder)
 {
     return (struct bank_obstacle){
-        .cause = CAUSE_RETURN,
+        .cause = CAUSE_WAITING,
         .why = arena_printf(&x->tables->arena,
-                            "the return %s is not booked, and may be an objection; book or skip "
-                            "it with `bank import`",
-                            ref)};
+                            "the line %s names her and is not assigned; assign or skip it with "
+                            "`bank import`, or add --release %s",
+                            ref, holder)};
+}
+
+static struct bank_obstacle gap(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    return (struct bank_obstacle){
+        .cause = CAUSE_GAP,
+        .why = arena_printf(&b->arena,
+                            "the statements have a gap of %s, which may be her payment; import the "
+                            "missing statement, or run `bank import --skip gap`",
+                            bank_tables_amount(b, x->doubts.gap))};
 }
 
 static struct bank_obstacle unbooked_receipt(struct bank_export *x)
 {
     struct arena *a = &x->tables->arena;
+    if (x->doubts.gap != 0) {
+        return gap(x);
+    }
     return (struct bank_obstacle){
         .cause = CAUSE_RECEIPT,
         .why = arena_printf(a,
@@ -163,7 +158,8 @@ struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct ma
 {
     const struct bank_doubts *d = &x->doubts;
     const char *batch = json_get_text_or_null(d->lost[collects], order->who);
-    const char *returned = json_get_text_or_null(d->returns, order->holder);
+    const char *line = json_get_text_or_null(d->waiting, order->holder);
+    line = line != NULL ? line : json_get_text_or_null(d->waiting, order->who);
     const char *excess = json_get_text_or_null(d->lowered, order->who);
     if (bank_doubts_restores(x, order->who, collects)) {
         return (struct bank_obstacle){0}; /* the bank has that order already */
@@ -174,8 +170,11 @@ struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct ma
     if (d->outdated.everybody || json_object_get(d->outdated.parties, order->who) != NULL) {
         return outdated(x);
     }
-    if (collects && returned != NULL) {
-        return unbooked_return(x, returned);
+    if (collects && d->gap != 0) {
+        return gap(x);
+    }
+    if (line != NULL && !bank_export_names(&x->options->release, order)) {
+        return waiting(x, line, order->holder);
     }
     if (json_object_get(d->set_offs, order->who) != NULL) {
         return unbooked_receipt(x);
@@ -194,7 +193,8 @@ static void leave_set_offs(struct bank_export *x)
 {
     json_auto_t *rest = json_copy(x->doubts.set_offs);
     JSON_EACH (one, x->report->left) {
-        if (has_cause(one, CAUSE_RECEIPT)) {
+        if (has_cause(one, CAUSE_RECEIPT) || has_cause(one, CAUSE_GAP) ||
+            has_cause(one, CAUSE_WAITING)) {
             json_object_del(rest, json_get_text(one, "who"));
         }
     }
@@ -206,8 +206,8 @@ static void leave_set_offs(struct bank_export *x)
 
 void bank_doubts_report(struct bank_export *x)
 {
-    static const char *const CAUSES[] = {CAUSE_OUTDATED, CAUSE_LOST, CAUSE_RETURN, CAUSE_RECEIPT,
-                                         CAUSE_LOWERED};
+    static const char *const CAUSES[] = {CAUSE_OUTDATED, CAUSE_LOST,    CAUSE_WAITING,
+                                         CAUSE_GAP,      CAUSE_RECEIPT, CAUSE_LOWERED};
     struct arena *a = &x->tables->arena;
     leave_set_offs(x);
     for (size_t i = 0; i < sizeof CAUSES / sizeof *CAUSES; i++) {

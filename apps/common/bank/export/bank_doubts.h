@@ -11,7 +11,8 @@ struct bank_export;
 struct bank_doubts {
     struct bank_outdated outdated;
     json_t *lost[2];  /* for transfers and debits, by `who`: her batch that a recovery has lost */
-    json_t *returns;  /* by holder: the reference of her return that is not booked */
+    json_t *waiting;  /* by holder or `who`: a waiting line that names her */
+    int64_t gap;      /* between the statements, unless it is skipped */
     json_t *set_offs; /* by `who`: the cents of a set-off that waits for unbooked receipts */
     json_t *lowered;  /* by caregiver: the excess in her transfer, as "AMOUNT for claim ID" */
 };
@@ -25,10 +26,7 @@ err bank_doubts_add_lost(struct bank_export *x, const char *batch) ERR_MUST_USE;
 /* Whether this order records her lost batch again, because it has the same due date. */
 bool bank_doubts_restores(const struct bank_export *x, const char *who, bool collects);
 
-/* Notes whose direct debit has come back in that kept entry. */
-void bank_doubts_add_return(struct bank_export *x, const char *ref, const json_t *payment);
-
-/* If unbooked receipts may repay the debt, notes that the set-off waits and returns true. */
+/* If waiting or missing receipts may repay the debt, notes that the set-off waits and returns true. */
 bool bank_doubts_defer_set_off(struct bank_export *x, const char *who, int64_t cents);
 
 struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct match_order *order,

@@ -450,7 +450,7 @@ static err write_one_batch(struct bank_export *x)
     struct bank_tables *b = x->tables;
     TRY(make_output_folder(b, x->options->folder));
     TRY(bank_invoices_read(b, false, &x->invoices));
-    TRY(bank_export_find_unbooked(x));
+    TRY(bank_export_find_waiting(x));
     TRY(bank_export_files(x));
     return finish(x);
 }
@@ -493,7 +493,7 @@ static err export_all(struct bank_export *x)
         return write_one_batch(x);
     }
     TRY(open_related(x));
-    TRY(bank_export_find_unbooked(x));
+    TRY(bank_export_find_waiting(x));
     if (may_miss_somebody(x)) {
         session_note_filtered("accounts are examined only if the list of people or a visible row "
                               "names them; make sure that the list is complete");
@@ -535,7 +535,6 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                             .lost = json_array(),
                             .set_offs = json_object(),
                             .returned = json_object(),
-                            .paid_unbooked = json_object(),
                             .revived = json_object()};
     err e = export_all(&x);
     bank_doubts_done(&x.doubts);
@@ -543,7 +542,6 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     json_decref(x.lost);
     json_decref(x.set_offs);
     json_decref(x.returned);
-    json_decref(x.paid_unbooked);
     json_decref(x.revived);
     bank_related_free(x.related);
     bank_recoveries_free(x.recoveries);

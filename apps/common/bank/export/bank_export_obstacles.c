@@ -1,7 +1,8 @@
 /* Decides who gets no order although an amount is due. */
 #include "apps/common/bank/export/bank_export_run.h"
 #include "apps/common/bank/orders/bank_rejections.h"
-#include "apps/common/bank/statements/bank_kept.h"
+#include "apps/common/bank/statements/bank_waiting.h"
+#include "base/scoped.h"
 #include "input/figures.h"
 #include "input/json_access.h"
 
@@ -73,60 +74,77 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
     return err_ok();
 }
 
-struct unbooked {
-    struct bank_export *export;
-    json_t *withdrawn; /* a set: the ids of withdrawn transfers that the bank has executed */
-};
-
-static void note_unbooked(void *context, const struct bank_kept_part *part)
-{
-    const struct unbooked *u = context;
-    struct bank_export *x = u->export;
-    if (part->withdrawn_order[0] != '\0') {
-        json_object_set_new(u->withdrawn, part->withdrawn_order, json_true());
-    }
-    if (part->cents > 0) {
-        name_list_add(&x->unbooked_receipts, part->ref, &x->tables->arena);
-    } else if (part->is_return) {
-        bank_doubts_add_return(x, part->ref, part->payment);
-    }
-}
-
-static err add_unbooked(struct bank_export *x, const struct folder *folder, json_t *ids)
-{
-    return folder->path[0] == '\0' ? err_ok()
-                                   : bank_kept_each_unbooked(x->tables, folder, note_unbooked,
-                                                             &(struct unbooked){x, ids});
-}
-
-static const char *paid_unbooked(const struct bank_export *x, const struct match_order *o)
-{
-    return json_get_text_or_null(x->paid_unbooked, o->holder);
-}
-
-err bank_export_find_unbooked(struct bank_export *x)
+/* Another contract may hold the lines of this account. One that hides them is not the issuer's. */
+static err read_waiting(struct bank_export *x, struct bank_waiting *waiting)
 {
     struct bank_tables *b = x->tables;
-    const struct match_order *const end = b->orders + b->order_count;
-    json_auto_t *ids = json_object();
-    TRY(add_unbooked(x, &b->folder, ids));
-    for (const struct bank_related *r = x->related; r != NULL; r = r->next) {
-        TRY(add_unbooked(x, &r->tables.folder, ids)); /* it may have come first in the import */
+    err e = bank_waiting_read(waiting, b);
+    if (err_is(e, ERR_DENIED)) {
+        return err_fail(
+            &b->session.why, ERR_DENIED,
+            "this profile may not read what the statements of %s show; let its read "
+            "policy allow the tables bank_account and bank_line to the party that orders",
+            b->law.name);
     }
-    for (const struct match_order *o = b->orders; o < end; o++) {
-        if (o->state == MATCH_WITHDRAWN && json_object_get(ids, o->id) != NULL) {
-            json_set_text(x->paid_unbooked, o->holder, o->id);
+    for (struct bank_related *r = x->related; r != NULL && !failed(e); r = r->next) {
+        e = bank_waiting_read(waiting, &r->tables);
+        e = err_is(e, ERR_DENIED) ? err_ok() : e;
+        if (failed(e)) {
+            b->session.why = r->tables.session.why;
+        }
+    }
+    return e;
+}
+
+static void note_gap(struct bank_export *x, const struct bank_lines *lines)
+{
+    struct bank_tables *b = x->tables;
+    const char *own = bank_lines_account_id(b->own->iban, &b->arena);
+    for (size_t i = 0; i < lines->account_count; i++) {
+        const struct line_account *a = lines->accounts[i];
+        if (lines_has_gap(&a->state) && (a->contract == 0 || strcmp(a->id, own) == 0)) {
+            x->doubts.gap = a->state.gap;
+        }
+    }
+}
+
+static void warn_of_repeated_transfers(const struct bank_export *x, const json_t *paid)
+{
+    const struct bank_tables *b = x->tables;
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        const char *line = json_get_text_or_null(paid, o->holder);
+        line = line != NULL ? line : json_get_text_or_null(paid, o->who);
+        if (o->state == MATCH_OPEN && o->cents < 0 && line != NULL) {
+            report_warning("%s may pay %s again, since the payment %s to her is not assigned; "
+                           "unless the bank has the file and cannot stop it, run: concordat bank "
+                           "withdraw %s %s %s",
+                           o->batch, o->who, line, b->law.name, o->batch, o->who);
+        }
+    }
+}
+
+err bank_export_find_waiting(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    SCOPED(bank_waiting) waiting = {0};
+    TRY(read_waiting(x, &waiting));
+    json_auto_t *list = bank_waiting_list(&waiting, b);
+    json_auto_t *paid = json_object();
+    note_gap(x, &waiting.lines);
+    JSON_EACH (one, list) {
+        const char *ref = json_get_text(one, "ref");
+        const bool is_outgoing = json_get_text(one, "amount")[0] == '-';
+        if (!is_outgoing) {
+            name_list_add(&x->unbooked_receipts, ref, &b->arena);
+        }
+        JSON_EACH (who, json_object_get(one, "named")) {
+            json_object_set_new(x->doubts.waiting, json_string_value(who), json_string(ref));
+            json_object_set_new(is_outgoing ? paid : NULL, json_string_value(who),
+                                json_string(ref));
         }
     }
     bank_rejections_find_revived(b, x->revived);
-    for (const struct match_order *o = b->orders; o < end; o++) {
-        if (o->state == MATCH_OPEN && o->cents < 0 && paid_unbooked(x, o) != NULL) {
-            report_warning("%s pays %s again, since a statement shows the withdrawn order %s; "
-                           "unless the bank has the file and cannot stop it, run: concordat bank "
-                           "withdraw %s %s %s",
-                           o->batch, o->who, paid_unbooked(x, o), b->law.name, o->batch, o->who);
-        }
-    }
+    warn_of_repeated_transfers(x, paid);
     return err_ok();
 }
 
@@ -145,15 +163,6 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
         *ret = bank_doubts_obstacle(x, o, batch->collects);
     }
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
-        return err_ok();
-    }
-    if (!batch->collects && paid_unbooked(x, o) != NULL) {
-        *ret = (struct bank_obstacle){
-            .cause = "unbooked",
-            .why = arena_printf(&x->tables->arena,
-                                "on hold, because a statement shows the withdrawn order %s, which "
-                                "is not booked. Book it with `bank import`, or add --release %s",
-                                paid_unbooked(x, o), o->holder)};
         return err_ok();
     }
     const char *revived = json_get_text_or_null(x->revived, o->who);

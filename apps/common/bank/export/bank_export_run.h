@@ -29,18 +29,17 @@ struct bank_export {
     bool warned_of_address;
     struct name_list old_mandates;      /* their holders */
     struct name_list untraced_mandates; /* likewise; their amendments may be missing */
-    struct name_list unbooked_receipts; /* the references of kept incoming money */
+    struct name_list unbooked_receipts; /* the references of waiting lines that came in */
     struct match_order *owed;           /* owned; for the current direction */
     size_t owed_count;
     size_t later_count; /* the debits of later days, which it lacks */
     int64_t later_cents;
-    bool keeps_later;      /* in `owed`, while a proposal looks for its day */
-    json_t *fresh;         /* names of the batches of this run */
-    json_t *lost;          /* names of archived batches that the ledger lost in a recovery */
-    json_t *set_offs;      /* cents by party, as the trials have found them */
-    json_t *returned;      /* days by tax bill; see bank_read_recent_returns */
-    json_t *paid_unbooked; /* by holder: the id of her withdrawn transfer in a kept entry */
-    json_t *revived;       /* by `who`: the id of a withdrawn order that the bank may execute */
+    bool keeps_later; /* in `owed`, while a proposal looks for its day */
+    json_t *fresh;    /* names of the batches of this run */
+    json_t *lost;     /* names of archived batches that the ledger lost in a recovery */
+    json_t *set_offs; /* cents by party, as the trials have found them */
+    json_t *returned; /* days by tax bill; see bank_read_recent_returns */
+    json_t *revived;  /* by `who`: the id of a withdrawn order that the bank may execute */
 };
 
 static inline const char *bank_way(bool collects)
@@ -104,9 +103,9 @@ err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
 
 /* ---- bank_export_obstacles.c ---- */
 
-/* Fills `paid_unbooked`, `unbooked_receipts` and the doubts about returns from the folders of this
- * and the related contracts. Warns of the open transfers that pay again. CORRUPT. */
-err bank_export_find_unbooked(struct bank_export *x) ERR_MUST_USE;
+/* Fills `unbooked_receipts` and the doubts about waiting lines and gaps, from this and the related
+ * contracts. Warns of the open transfers that may pay again. DENIED, CORRUPT. */
+err bank_export_find_waiting(struct bank_export *x) ERR_MUST_USE;
 
 /* Finds what prevents a new order: the options, the people list or the holder's earlier orders.
  * Call bank_history_load_older for the holder first. */

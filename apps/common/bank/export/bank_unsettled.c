@@ -30,27 +30,31 @@ struct search {
     int32_t today;
     struct map bookings;    /* by reference */
     struct map ordered;     /* the references of those that carry out an order */
-    struct map returns;     /* the latest, by return_key */
+    struct map returns;     /* by what they return, or the latest by return_key */
     struct map failures[2]; /* by `who`: of transfers, and of direct debits */
 };
 
 /* ---- what has happened since ---- */
 
-static const struct match_booking *booking_of(const struct search *s, const char *ref,
-                                              const char *mark)
+static const struct match_booking *booking_of(const struct search *s, const char *ref)
 {
-    const char *hash = mark[0] != '\0' && strchr(ref, '#') == NULL ? "#" : "";
-    const char *full =
-        mark[0] == '\0' ? ref : arena_printf(&s->tables->arena, "%s%s%s", ref, hash, mark);
-    return map_get(&s->bookings, bytes_text(full));
+    return map_get(&s->bookings, bytes_text(ref));
 }
 
-/* A booking is also undone when it is moved to another party. */
+static const struct match_booking *fee_of(const struct search *s, const struct match_booking *back)
+{
+    const struct bytes line = match_line_name(back->ref);
+    const char *part = back->ref[line.size] == '#' ? back->ref + line.size + 1 : "";
+    const struct match_booking *fee =
+        booking_of(s, arena_printf(&s->tables->arena, "%.*s#%.*sf", BYTES_ARG(line),
+                                   (int)strspn(part, "0123456789"), part));
+    return fee != NULL && !fee->is_void ? fee : NULL;
+}
+
 static bool has_failed(const struct search *s, const struct match_order *o)
 {
-    const struct match_booking *k = booking_of(s, o->ref, "");
-    return o->return_code != NULL ||
-           (k != NULL && k->undone && booking_of(s, o->ref, "u1") == NULL);
+    const struct match_booking *k = booking_of(s, o->ref);
+    return o->return_code != NULL || (k != NULL && k->undone && !k->is_void);
 }
 
 static struct failure *failure_of(const struct search *s, const char *who, bool collects)
@@ -58,7 +62,7 @@ static struct failure *failure_of(const struct search *s, const char *who, bool 
     return map_get(&s->failures[collects], bytes_text(who));
 }
 
-/* A return does not name its order, so it is found by its party and amount. */
+/* Up to release 0.6, a return did not name its booking, so it is found by party and amount. */
 static struct bytes return_key(const struct search *s, const char *who, int64_t cents)
 {
     return bytes_text(arena_printf(&s->tables->arena, "%" PRId64 " %s", cents, who));
@@ -66,10 +70,11 @@ static struct bytes return_key(const struct search *s, const char *who, int64_t 
 
 static void note_return(struct search *s, struct match_booking *k)
 {
-    if (!k->undone || map_get(&s->ordered, bytes_text(k->ref)) != NULL) {
+    if (!k->undone || k->is_void || map_get(&s->ordered, bytes_text(k->ref)) != NULL) {
         return;
     }
-    const struct bytes key = return_key(s, k->who, k->cents);
+    const struct bytes key =
+        k->reverses != NULL ? bytes_text(k->reverses) : return_key(s, k->who, k->cents);
     const struct match_booking *known = map_get(&s->returns, key);
     if (known == NULL || k->day > known->day) {
         (void)map_put(&s->returns, key, k);
@@ -105,9 +110,12 @@ static void note_failure(struct search *s, const struct bank_tables_batch *batch
                           .batch = batch,
                           .ordered_day = bank_tables_day_ordered(s->tables, batch),
                           .trial_day = o->due > s->today ? o->due : s->today,
-                          .booking = booking_of(s, o->ref, ""),
+                          .booking = booking_of(s, o->ref),
                           .open_cents = llabs(o->cents)};
-    if (f->booking != NULL) {
+    if (f->booking != NULL && f->booking->undone) {
+        f->back = map_get(&s->returns, bytes_text(o->ref));
+    }
+    if (f->booking != NULL && f->booking->undone && f->back == NULL) {
         f->back = map_get(&s->returns, return_key(s, o->who, -o->cents));
     }
     const struct failure *known = failure_of(s, o->who, batch->collects);
@@ -327,7 +335,7 @@ static json_t *failure_json(const struct search *s, const struct failure *f)
     const struct match_order *o = f->order;
     const bool is_undone = o->state != MATCH_OPEN && (f->booking == NULL || f->booking->undone);
     const int64_t open_cents = is_undone ? f->open_cents : llabs(o->cents);
-    const struct match_booking *fee = f->back == NULL ? NULL : booking_of(s, f->back->ref, "f");
+    const struct match_booking *fee = f->back == NULL ? NULL : fee_of(s, f->back);
     return json_pack(
         "{s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s*,s:s*,s:s*}", "order", o->id, "batch", o->batch,
         "way", f->batch->collects ? "collect" : "pay", "due", bank_tables_day(b, o->due), "who",

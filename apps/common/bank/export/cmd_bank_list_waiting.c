@@ -1,5 +1,5 @@
-/* concordat bank list-waiting: the entries that are not booked, and the rejected orders that are
- * not settled. It changes nothing. */
+/* concordat bank list-waiting: the bank's balance, the lines that wait, and the rejected orders
+ * that are not settled. It changes nothing. */
 #include "apps/common/commands.h"
 
 #include <stdio.h>
@@ -7,10 +7,11 @@
 #include "apps/common/bank/export/bank_lowered.h"
 #include "apps/common/bank/export/bank_unsettled.h"
 #include "apps/common/bank/statements/bank_excess.h"
-#include "apps/common/bank/statements/bank_report.h"
+#include "apps/common/bank/statements/bank_waiting.h"
 #include "apps/common/bank/tables/bank_options.h"
 #include "apps/formats/bank/returns.h"
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
@@ -85,11 +86,11 @@ static void print_report(struct bank_tables *b, const json_t *entries, const jso
                json_get_text(one, "who"), json_get_text(one, "owed"),
                bank_excess_withdrawal(b, one));
     }
-    bank_report_print_unbooked(entries, "NOT BOOKED");
+    bank_waiting_print(entries, "WAITING", &b->arena);
     for (size_t i = 0; i < json_array_size(rejections); i++) {
         print_rejection(json_array_get(rejections, i));
     }
-    printf("%zu not booked, %zu rejected or returned and not settled\n", json_array_size(entries),
+    printf("%zu waiting, %zu rejected or returned and not settled\n", json_array_size(entries),
            json_array_size(rejections));
 }
 
@@ -112,8 +113,25 @@ static void drop_paid(json_t *rejections, const json_t *excess)
     }
 }
 
-static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections, json_t *lowered,
-                        json_t **ret_excess)
+/* Names and texts are only for the party that books. */
+static err list_lines(struct bank_tables *b, json_t *entries, json_t *accounts)
+{
+    SCOPED(bank_waiting) waiting = {0};
+    const err e = bank_waiting_read(&waiting, b);
+    if (failed(e)) {
+        return err_is(e, ERR_DENIED) ? err_ok() : e;
+    }
+    json_auto_t *balances =
+        bank_lines_balances(&waiting.lines, b, b->own == NULL ? NULL : b->own->iban);
+    json_auto_t *list =
+        bank_tables_may_sign(b, "bank_paid") ? bank_waiting_list(&waiting, b) : NULL;
+    json_array_extend(accounts, balances);
+    json_array_extend(entries, list);
+    return err_ok();
+}
+
+static err list_orders(struct bank_tables *b, json_t *rejections, json_t *lowered,
+                       json_t **ret_excess)
 {
     const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
     int32_t today = 0;
@@ -121,9 +139,6 @@ static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejectio
     bank_window_set(b, today - BANK_WINDOW_DAYS);
     const err e = bank_tables_read_bookings(b);
     TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
-    if (bank_tables_may_sign(b, "bank_paid")) {
-        TRY(bank_kept_list(b, entries));
-    }
     TRY(bank_unsettled_list(b, today, rejections));
     *ret_excess = bank_excess_list(b, today);
     drop_paid(rejections, *ret_excess);
@@ -146,19 +161,22 @@ static int run(const struct given *g)
     json_auto_t *excess = NULL;
     json_auto_t *stopped = json_array();
     json_auto_t *lowered = json_array();
-    err e = list_waiting(&b, entries, rejections, lowered, &excess);
+    json_auto_t *accounts = json_array();
+    err e = list_orders(&b, rejections, lowered, &excess);
+    e = failed(e) ? e : list_lines(&b, entries, accounts);
     e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
     if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
         report_warning("could not check the transfers for lowered claims: %s", b.session.why.text);
     }
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:O,s:O,s:O,s:O,s:O}", "entries", entries, "rejections",
-                                 rejections, "excess_orders", excess, "stopped", stopped,
-                                 "lowered_orders", lowered));
+        show_json_line(json_pack("{s:O,s:O,s:O,s:O,s:O,s:O}", "accounts", accounts, "entries",
+                                 entries, "rejections", rejections, "excess_orders", excess,
+                                 "stopped", stopped, "lowered_orders", lowered));
     } else if (!failed(e)) {
         print_stopped(stopped);
         print_lowered(&b, lowered);
         print_report(&b, entries, rejections, excess);
+        bank_lines_print_balances(accounts);
     }
     return bank_tables_close(&b, e, EXIT_DONE);
 }
@@ -168,8 +186,9 @@ const struct command BANK_LIST_WAITING = {
     "CONTRACT",
     1,
     1,
-    "List unbooked entries and unsettled rejections\n\n"
-    "The entries are those that imports have kept; decide on them with `bank import`.\n"
+    "List waiting lines, balances and unsettled rejections\n\n"
+    "Each line that is not assigned is listed with its payer and a suggestion; decide\n"
+    "on it with `bank import`. The bank's latest balance stands beside the ledger's.\n\n"
     "An order that the bank rejected or returned in the last 14 months is listed until\n"
     "its amount is paid, written off or no longer due. So is a coming order that\n"
     "moves more than is now owed, and what a review has stopped of a care claim.\n"

@@ -66,7 +66,7 @@ void bank_history_index(struct bank_tables *b, struct archive *archive, struct b
     map_init(&ret->undone, 0, 0);
     map_init(&ret->undone_by_party, 0, 0);
     for (size_t i = 0; i < b->booking_count; i++) {
-        if (b->bookings[i].undone) {
+        if (b->bookings[i].undone && !b->bookings[i].is_void) {
             (void)map_put(&ret->undone, bytes_text(b->bookings[i].ref), &b->bookings[i]);
             note_undone(ret, &b->bookings[i]);
         }
@@ -76,7 +76,8 @@ void bank_history_index(struct bank_tables *b, struct archive *archive, struct b
     for (size_t i = 0; i < b->batch_count; i++) {
         const struct bank_tables_batch *batch = &b->batches[i];
         for (size_t k = batch->first; k < batch->first + batch->count; k++) {
-            if (b->orders[k].state != MATCH_WITHDRAWN || b->orders[k].return_code != NULL) {
+            if (b->orders[k].state != MATCH_WITHDRAWN ||
+                bank_history_has_failed(ret, &b->orders[k])) {
                 add_order(ret, batch, &b->orders[k]);
             }
         }
@@ -215,10 +216,22 @@ bool bank_history_has_failed(const struct bank_history *h, const struct match_or
 
 /* ---- holds ---- */
 
-/* Whether the order's return or rejection is one that stops orders of this direction. */
-static bool stops(const struct past_order *past, bool collects)
+/* Many tables state a return's reason in words, or not at all, and she may have objected. */
+static bool is_unexplained(const struct bank_history *h, const struct past_order *p)
 {
-    switch (sepa_hold_of(past->order->return_code)) {
+    return p->batch->collects && p->order->return_code == NULL &&
+           bank_history_has_failed(h, p->order);
+}
+
+static enum sepa_hold hold_of(const struct bank_history *h, const struct past_order *p)
+{
+    return is_unexplained(h, p) ? SEPA_HOLD_MANDATE : sepa_hold_of(p->order->return_code);
+}
+
+/* Whether the order's return or rejection is one that stops orders of this direction. */
+static bool stops(const struct bank_history *h, const struct past_order *past, bool collects)
+{
+    switch (hold_of(h, past)) {
     case SEPA_HOLD_NONE:
         return false;
     case SEPA_HOLD_MANDATE:
@@ -231,10 +244,10 @@ static bool stops(const struct past_order *past, bool collects)
     return true;
 }
 
-static bool releases(const struct bank_payment *payment, const struct past_order *later,
-                     const struct past_order *held)
+static bool releases(const struct bank_history *h, const struct bank_payment *payment,
+                     const struct past_order *later, const struct past_order *held)
 {
-    if (payment == NULL || !payment->released || !stops(held, later->batch->collects)) {
+    if (payment == NULL || !payment->released || !stops(h, held, later->batch->collects)) {
         return false;
     }
     bool named = payment->release_count == 0;
@@ -249,7 +262,7 @@ static bool releases(const struct bank_payment *payment, const struct past_order
 static bool outlives_objection(const struct bank_history *h, const struct past_order *later,
                                const struct past_order *held)
 {
-    return sepa_hold_of(held->order->return_code) == SEPA_HOLD_MANDATE && later->batch->collects &&
+    return hold_of(h, held) == SEPA_HOLD_MANDATE && later->batch->collects &&
            later->order->state == MATCH_BOOKED && !bank_history_has_failed(h, later->order) &&
            bank_tables_day_ordered(h->tables, later->batch) >
                held->batch->due + REFUND_DAYS + IMPORT_DELAY_DAYS;
@@ -264,7 +277,7 @@ static err find_release(struct bank_history *h, const struct past_order *newest,
         const struct bank_payment *payment = NULL;
         if (bank_order_is_accepted(p->order)) {
             TRY(read_payment(h, p, &payment));
-            *ret = releases(payment, p, held) || outlives_objection(h, p, held);
+            *ret = releases(h, payment, p, held) || outlives_objection(h, p, held);
         }
     }
     return err_ok();
@@ -298,7 +311,7 @@ static err find_holds(struct bank_history *h, const struct past_order *newest,
                       const struct sepa_holder *account, bool collects, struct bank_past *past)
 {
     for (const struct past_order *p = newest; p != NULL; p = p->older) {
-        if (!stops(p, collects)) {
+        if (!stops(h, p, collects)) {
             continue;
         }
         struct account_difference d;
@@ -318,19 +331,11 @@ static err find_holds(struct bank_history *h, const struct past_order *newest,
     return err_ok();
 }
 
-/* Many tables state a return's reason in words, or not at all. */
-static bool is_unexplained_debit(const struct bank_history *h, const struct past_order *p)
-{
-    return p->batch->collects && p->order->return_code == NULL &&
-           bank_history_has_failed(h, p->order);
-}
-
 err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
                     const struct bank_tables_batch *batch, struct bank_past *ret)
 {
     const struct past_order *newest = bank_history_before(h, account->party, batch);
     const struct past_order *accepted = newest;
-    bool may_have_objected = false;
     *ret = (struct bank_past){0};
     while (accepted != NULL && !bank_order_is_accepted(accepted->order)) {
         accepted = accepted->older;
@@ -348,15 +353,8 @@ err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
         struct account_difference d;
         TRY(bank_history_compare(h, accepted, account, &d));
         ret->previous_iban = d.old_iban;
-        may_have_objected = batch->collects && !d.new_mandate && d.old_iban == NULL &&
-                            is_unexplained_debit(h, accepted);
     }
-    TRY(find_holds(h, newest, account, batch->collects, ret));
-    if (may_have_objected && ret->hold == NULL) {
-        ret->is_certain = true;
-        add_hold(h, accepted, ret);
-    }
-    return err_ok();
+    return find_holds(h, newest, account, batch->collects, ret);
 }
 
 err bank_history_previous_own(struct bank_history *h, const char **ret)

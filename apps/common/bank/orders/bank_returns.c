@@ -1,12 +1,14 @@
 #include "apps/common/bank/orders/bank_returns.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "apps/common/bank/orders/bank_old_ids.h"
 #include "apps/common/bank/orders/bank_rejections.h"
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 static const char *file_name(struct bank_tables *b, const char *order)
 {
@@ -33,66 +35,72 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
     }
     if (size != RETURN_CODE_LENGTH) {
         return err_fail(&b->session.why, ERR_IO,
-                        "%s is unreadable or damaged; import the statement with the "
-                        "return again",
+                        "%s is unreadable or damaged; restore it, or delete it and state the "
+                        "reason with `concordat bank withdraw --reason`",
                         path);
     }
     o->return_code = arena_text(&b->arena, bytes_of(code, size));
     return err_ok();
 }
 
+static struct bytes likeness(struct bank_tables *b, const char *who, int64_t cents)
+{
+    return bytes_text(arena_printf(&b->arena, "%lld %s", (long long)cents, who));
+}
+
+struct returned {
+    const struct match_booking *booking;
+    struct returned *next;
+};
+
+/* If the bank executes a withdrawn order, that is booked as her own payment, which may come back. */
+static void find_own_payments(struct bank_tables *b, struct map *returned_by_ref)
+{
+    SCOPED(map) alike = {0};
+    struct bytes ref;
+    void *value = NULL;
+    for (size_t at = 0; map_next(returned_by_ref, &at, &ref, &value);) {
+        struct returned *one = arena_new(&b->arena, 1, sizeof *one);
+        one->booking = value;
+        one->next = map_put(&alike, likeness(b, one->booking->who, one->booking->cents), one);
+    }
+    for (struct match_order *o = b->orders; o < b->orders + b->order_count && alike.count > 0;
+         o++) {
+        const struct returned *one =
+            o->state == MATCH_WITHDRAWN ? map_get(&alike, likeness(b, o->who, o->cents)) : NULL;
+        while (one != NULL && abs(one->booking->day - o->due) >= LINE_WEEK) {
+            one = one->next;
+        }
+        if (one != NULL) {
+            o->ref = one->booking->ref;
+            o->return_code = return_code_prefer(one->booking->return_code, o->return_code);
+        }
+    }
+}
+
 err bank_returns_read(struct bank_tables *b)
 {
-    struct map by_ref;
-    err e = bank_rejections_read(b);
-    map_init(&by_ref, 0, 0);
-    for (size_t i = 0; i < b->booking_count; i++) {
-        map_put(&by_ref, bytes_text(b->bookings[i].ref), &b->bookings[i]);
+    SCOPED(map) by_ref = {0};
+    SCOPED(map) unordered = {0};
+    TRY(bank_rejections_read(b));
+    for (struct match_booking *k = b->bookings; k < b->bookings + b->booking_count; k++) {
+        map_put(&by_ref, bytes_text(k->ref), k);
+        if (k->undone && !k->is_void && k->reverses == NULL) {
+            map_put(&unordered, bytes_text(k->ref), k);
+        }
     }
-    for (size_t i = 0; i < b->order_count && !failed(e); i++) {
-        struct match_order *o = &b->orders[i];
+    for (struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
         const struct match_booking *k = map_get(&by_ref, bytes_text(o->ref));
         if (k != NULL && k->return_code != NULL) {
             o->return_code = k->return_code;
         } else if (o->state != MATCH_BOOKED || k == NULL || k->undone) {
-            e = read_stored(b, o);
+            TRY(read_stored(b, o));
         }
         o->return_code = return_code_prefer(o->return_code, o->rejection);
-    }
-    map_done(&by_ref);
-    return e;
-}
-
-/* If another party orders, the read policy may hide the bookings from her. */
-static bool orderer_books(const struct rules_program *p)
-{
-    const struct rules_event_facts *order = rules_program_event_find(p, bytes_text("bank_order"));
-    const struct rules_event_facts *back = rules_program_event_find(p, bytes_text("bank_returned"));
-    return order != NULL && back != NULL && order->signer_count == 1 && back->signer_count == 1 &&
-           bytes_equal(order->signers[0], back->signers[0]);
-}
-
-/* Whether an export will find the code there. An earlier version of the contract may have booked
- * the return without it. */
-static bool is_on_ledger(const struct bank_tables *b, const struct match_order *o)
-{
-    if (o->state != MATCH_BOOKED || !orderer_books(law_today(&b->law))) {
-        return false;
-    }
-    for (size_t i = 0; i < b->booking_count; i++) {
-        if (b->bookings[i].undone && strcmp(b->bookings[i].ref, o->ref) == 0) {
-            return b->bookings[i].return_code != NULL;
+        if (o->state == MATCH_BOOKED) {
+            (void)map_remove(&unordered, bytes_text(o->ref));
         }
     }
-    return true;
-}
-
-err bank_returns_store(struct bank_tables *b, const struct match_order *o)
-{
-    require(strlen(o->return_code) == RETURN_CODE_LENGTH);
-    if (is_on_ledger(b, o)) {
-        return err_ok();
-    }
-    TRY(folder_lock(&b->folder, &b->session.why));
-    return folder_put(&b->folder, file_name(b, o->id), bytes_text(o->return_code), &b->session.why);
+    find_own_payments(b, &unordered);
+    return err_ok();
 }

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "apps/common/bank/orders/bank_rejections.h"
-#include "apps/common/bank/orders/bank_returns.h"
 #include "apps/common/bank/statements/bank_mentions.h"
 #include "apps/common/bank/statements/bank_origins.h"
 #include "apps/common/bank/tables/bank_advances.h"
@@ -26,8 +25,7 @@ static const char *qualified(struct bank_account *a, size_t contract, const char
                : arena_printf(&a->tables->arena, "%s/%s", a->tables[contract].law.name, who);
 }
 
-/* Passes on the reason of a failure in another contract's session. */
-static err forward(struct bank_account *a, size_t contract, err e)
+err bank_account_forward(struct bank_account *a, size_t contract, err e)
 {
     if (failed(e) && contract > 0) {
         a->tables->session.why = a->tables[contract].session.why;
@@ -49,20 +47,42 @@ static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
     }
 }
 
-err bank_account_read_bookings(struct bank_account *a)
+struct line_account *bank_account_lines_of(struct bank_account *a, const char *iban)
 {
-    a->bookings.count = 0;
-    a->unread_cents = 0;
-    for (size_t i = 0; i < a->count && !a->orders_only; i++) {
+    const char *id = bank_lines_account_id(iban, &a->tables->arena);
+    struct line_account *account = bank_lines_find_account(&a->lines, id);
+    if (account == NULL) {
+        account = bank_lines_add_account(&a->lines, a->tables, 0, id);
+        account->floor = a->floors[0];
+    }
+    return account;
+}
+
+err bank_account_read_waiting(struct bank_account *a)
+{
+    for (size_t i = 0; i < a->count; i++) {
         struct bank_tables *b = &a->tables[i];
-        TRY(forward(a, i, bank_tables_read_bookings(b)));
-        bool is_hidden = false;
-        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents, &is_hidden)));
-        if (is_hidden) {
-            a->hides_forgotten = b->law.name;
+        struct retention_floors floors;
+        TRY(bank_account_forward(a, i, bank_floor_read(b, &floors)));
+        a->floors[i] = floors.latest == NO_DAY ? CIVIL_DAY_MIN : floors.latest;
+        if (!a->orders_only) {
+            TRY(bank_account_forward(a, i, bank_lines_read_accounts(&a->lines, b, i)));
+            TRY(bank_account_forward(a, i, bank_lines_read_waiting(&a->lines, b, i)));
         }
-        a->unread_cents += b->window.unread_cents;
-        bank_origins_mark(a, b, b->law.name);
+    }
+    for (size_t i = 0; i < a->lines.account_count; i++) {
+        a->lines.accounts[i]->floor = a->floors[a->lines.accounts[i]->contract];
+    }
+    a->own = bank_account_lines_of(a, a->iban);
+    return err_ok();
+}
+
+static err read_bookings(struct bank_account *a, int32_t lines_since)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        struct bank_tables *b = &a->tables[i];
+        TRY(bank_account_forward(a, i, bank_tables_read_bookings(b)));
+        bank_origins_mark(a, b, b->law.name, lines_since);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
     }
     return err_ok();
@@ -89,7 +109,22 @@ static err check_bookings_readable(struct session *s, const char *contract)
     return rows_close(&rows);
 }
 
-static err read_other(struct bank_account *a, const char *contract)
+/* A paused contract can book nothing, so another takes its account over. */
+static err check_not_held_by(struct bank_account *a, const char *contract, const char **ret_holder)
+{
+    struct bank_tables *b = a->tables;
+    struct contract_info info;
+    bool holds = false;
+    TRY(bank_lines_is_held_by(b, contract, a->own->id, &holds));
+    if (holds && a->own->revision[0] == '\0') {
+        TRY(pause_ask(&b->session, bytes_text(contract), &info));
+        *ret_holder = info.paused_since_s == 0 ? contract : *ret_holder;
+    }
+    return err_ok();
+}
+
+static err read_other(struct bank_account *a, const char *contract, int32_t lines_since,
+                      const char **ret_holder)
 {
     struct bank_tables *b = a->tables;
     struct law law;
@@ -97,22 +132,20 @@ static err read_other(struct bank_account *a, const char *contract)
     TRY(law_load(&b->session, contract, &law));
     const bool same_signer = signs_bookings(&law, bank_tables_signer(b, "bank_received"));
     const bool recovers = bank_schema_has_recoveries(law_today(&law));
+    const bool has_lines =
+        rules_program_event_find(law.programs[0], bytes_text("bank_record")) != NULL;
     law_done(&law);
-    if (same_signer) {
-        struct contract_info info;
-        TRY(pause_ask(&b->session, bytes_text(contract), &info));
-        TRY(bank_tables_read_bookings_of(b, contract));
-        for (size_t i = 0; i < b->booking_count; i++) {
-            b->bookings[i].is_final = info.paused_since_s != 0;
-        }
-        bank_origins_mark(a, b, contract);
-        append_bookings(&a->elsewhere, b, contract);
-        json_array_append_new(a->others, json_string(contract));
-        if (recovers) {
-            TRY(bank_documents_add_outside(b, contract, &a->outside));
-        }
+    if (!same_signer) {
+        return err_ok();
     }
-    return err_ok();
+    if (has_lines) {
+        TRY(check_not_held_by(a, contract, ret_holder));
+    }
+    TRY(bank_tables_read_bookings_of(b, contract));
+    bank_origins_mark(a, b, contract, lines_since);
+    append_bookings(&a->elsewhere, b, contract);
+    json_array_append_new(a->others, json_string(contract));
+    return recovers ? bank_documents_add_outside(b, contract, &a->outside) : err_ok();
 }
 
 err bank_list_contracts(struct session *s, json_t *ret)
@@ -135,8 +168,9 @@ err bank_list_contracts(struct session *s, json_t *ret)
 }
 
 /* A contract that this profile cannot read cannot be imported into with it either. */
-static err read_elsewhere(struct bank_account *a)
+static err read_elsewhere(struct bank_account *a, int32_t lines_since)
 {
+    const char *holder = NULL;
     json_auto_t *names = json_object();
     err e = bank_list_contracts(&a->tables->session, names);
     for (size_t i = 0; i < a->count; i++) {
@@ -144,10 +178,15 @@ static err read_elsewhere(struct bank_account *a)
     }
     for (void *at = json_object_iter(names); at != NULL && !failed(e);
          at = json_object_iter_next(names, at)) {
-        e = read_other(a, json_object_iter_key(at));
+        e = read_other(a, json_object_iter_key(at), lines_since, &holder);
         if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
             e = err_ok();
         }
+    }
+    if (!failed(e) && holder != NULL && a->own->is_changed) {
+        return err_fail(&a->tables->session.why, ERR_INVALID,
+                        "%s records the statements of the account %s; add --with %s", holder,
+                        a->iban, holder);
     }
     return e;
 }
@@ -175,7 +214,7 @@ static err read_known(struct bank_account *a, size_t index, bool all)
 {
     struct bank_tables *b = &a->tables[index];
     struct match_contract *c = &a->contracts[index];
-    TRY(forward(a, index, bank_tables_read_known(b, holders_of(a, index), all)));
+    TRY(bank_account_forward(a, index, bank_tables_read_known(b, holders_of(a, index), all)));
     c->known = b->known;
     c->known_count = b->known_count;
     c->recorded = b->filtered || b->has_closed_table ? NULL : &b->recorded;
@@ -196,7 +235,7 @@ static err read_documents(struct bank_account *a, size_t index, bool all)
 {
     struct bank_documents *documents = &a->documents[index];
     free(documents->list);
-    TRY(forward(a, index, bank_documents_read(&a->tables[index], all, documents)));
+    TRY(bank_account_forward(a, index, bank_documents_read(&a->tables[index], all, documents)));
     a->contracts[index].documents = documents->list;
     a->contracts[index].document_count = documents->count;
     return err_ok();
@@ -215,8 +254,8 @@ static err read_contract(struct bank_account *a, size_t index)
                                                   .holders = holders->list,
                                                   .holder_count = holders->source.people.count,
                                                   .holders_pay = b->schema.who_is_party};
-    TRY(forward(a, index, bank_tables_read_orders(b)));
-    TRY(forward(a, index, bank_rejections_read(b)));
+    TRY(bank_account_forward(a, index, bank_tables_read_orders(b)));
+    TRY(bank_account_forward(a, index, bank_rejections_read(b)));
     if (a->orders_only) {
         return err_ok();
     }
@@ -225,22 +264,18 @@ static err read_contract(struct bank_account *a, size_t index)
     if (bank_schema_books_own(law_today(&b->law)) && b->schema.who_is_party) {
         find_offices(b, &a->contracts[index]);
     }
-    return forward(a, index, bank_advances_read_funders(b, &a->contracts[index]));
+    return bank_account_forward(a, index, bank_advances_read_funders(b, &a->contracts[index]));
 }
 
 /* All contracts get the same window, because their bookings are compared with each other. */
 static err set_windows(struct bank_account *a, struct bank_mentions *mentions)
 {
     for (size_t i = 0; i < a->count; i++) {
-        TRY(forward(a, i, bank_mentions_add_batches(mentions, &a->tables[i])));
+        TRY(bank_account_forward(a, i, bank_mentions_add_batches(mentions, &a->tables[i])));
     }
     const int32_t start = bank_mentions_window_start(mentions);
     for (size_t i = 0; i < a->count; i++) {
-        struct bank_tables *b = &a->tables[i];
-        bank_window_set(b, start);
-        if (!a->orders_only) {
-            TRY(forward(a, i, bank_window_read_earlier(b, mentions->refs, mentions->ref_count)));
-        }
+        bank_window_set(&a->tables[i], start);
     }
     return err_ok();
 }
@@ -284,32 +319,16 @@ static size_t own_money_contract(const struct bank_account *a)
     return i;
 }
 
-static void set_hints(struct bank_account *a, struct match *m)
+const char *bank_account_own_money_hint(struct bank_account *a)
 {
-    struct bank_tables *b = a->tables;
-    if (own_money_contract(a) < a->count) {
-        m->own_hint = "for the office's own money, WHO is @funding, @treasury or @fees";
-        if (a->contracts[own_money_contract(a)].funder_count > 0) {
-            m->own_hint =
-                arena_printf(&b->arena, "%s; for a funder's advance, @funding:FUNDER", m->own_hint);
-        }
-        m->fee_hint = "--fees @fees books them as the office's cost";
+    static const char HINT[] = "for the office's own money, WHO is @funding, @treasury or @fees";
+    if (own_money_contract(a) == a->count) {
+        return NULL;
     }
-}
-
-static err read_floors(struct bank_account *a, struct match *m)
-{
-    for (size_t i = 0; i < a->count; i++) {
-        struct retention_floors own;
-        TRY(forward(a, i, bank_floor_read(&a->tables[i], &own)));
-        if (i == 0 || own.earliest < m->floor) {
-            m->floor = own.earliest;
-        }
-        if (i == 0 || own.latest > m->latest_floor) {
-            m->latest_floor = own.latest;
-        }
-    }
-    return err_ok();
+    return a->contracts[own_money_contract(a)].funder_count == 0
+               ? HINT
+               : arena_printf(&a->tables->arena, "%s; for a funder's advance, @funding:FUNDER",
+                              HINT);
 }
 
 err bank_account_read(struct bank_account *a, struct match *m)
@@ -317,7 +336,7 @@ err bank_account_read(struct bank_account *a, struct match *m)
     size_t order_count = 0;
     struct bank_mentions mentions;
     require(a->count > 0 && a->count <= MATCH_CONTRACTS_MAX);
-    bank_mentions_init(&mentions, m, &a->tables->arena);
+    bank_mentions_init(&mentions, m, a->camt);
     const err e = read_contracts(a, &mentions);
     bank_mentions_done(&mentions);
     TRY(e);
@@ -326,10 +345,9 @@ err bank_account_read(struct bank_account *a, struct match *m)
     }
     a->others = json_array();
     if (!a->orders_only) {
-        TRY(read_elsewhere(a));
+        TRY(read_elsewhere(a, m->lines_since));
+        TRY(read_bookings(a, m->lines_since));
     }
-    TRY(bank_account_read_bookings(a));
-    TRY(read_floors(a, m));
     m->orders = arena_new(&a->tables->arena, order_count + 1, sizeof *m->orders);
     for (size_t i = 0; i < a->count; i++) {
         for (size_t k = 0; k < a->tables[i].order_count; k++) {
@@ -340,14 +358,12 @@ err bank_account_read(struct bank_account *a, struct match *m)
     }
     m->bookings = a->bookings.list;
     m->booking_count = a->bookings.count;
-    m->earlier_cents = a->unread_cents;
     m->elsewhere = a->elsewhere.list;
     m->elsewhere_count = a->elsewhere.count;
     m->outside.documents = a->outside.list;
     m->outside.document_count = a->outside.count;
     m->contracts = a->contracts;
     m->contract_count = a->count;
-    set_hints(a, m);
     return err_ok();
 }
 
@@ -461,79 +477,6 @@ err bank_account_resolve_fees(struct bank_account *a, const char **who)
     return resolve(a, who, true);
 }
 
-/* ---- booking ---- */
-
-/* Whether the step takes received money from its `who` by a correction, and not by a return. */
-static bool is_misbooking(const struct match_step *step)
-{
-    int64_t cents = step->booking.cents;
-    for (const struct match_step *s = step; s->with_next; s++) {
-        const bool books_again =
-            s[1].of == NULL && strcmp(s[1].booking.who, step->booking.who) == 0;
-        cents += books_again ? s[1].booking.cents : 0;
-    }
-    return (step->with_next || step->surplus || step->removal) && step->booking.cents < 0 &&
-           cents < 0;
-}
-
-/* While a replacement is open it holds her credit, so all of the payment would become a debt, and a
- * contract that sets nothing off would pay the credit again. NULL: no debt is to arise. */
-static const char *former_batch(const struct match_step *s)
-{
-    const struct match_order *o = s->withdrawn != NULL ? s->withdrawn : s->repeats;
-    if (o == NULL || s->booking.cents > 0 || s->replacement != NULL) {
-        return NULL;
-    }
-    return o->part != NULL ? o->part : o->batch;
-}
-
-struct bank_tables_event bank_account_event(struct bank_account *a, const struct match *m,
-                                            const struct match_step *step)
-{
-    const struct match_booking *k = &step->booking;
-    struct bank_tables *b = &a->tables[match_contract_of(m, k->who)];
-    const struct rules_program *program = law_today(&b->law);
-    const char *who = match_bare(m, k->who);
-    const char *funder = bank_advance_funder(who);
-    const char *ref = match_ledger_ref(m, k->ref);
-    const char *day = bank_tables_day(b, k->day);
-    const char *amount = bank_tables_amount(b, llabs(k->cents));
-    struct bank_tables_event e = {.with_next = step->with_next, .contract = b};
-    if (step->of != NULL) {
-        e.action = "bank_returned";
-        e.args = json_pack("{s:s,s:s,s:s,s:s*}", "ref", ref, "of", match_ledger_ref(m, step->of),
-                           "booked", day, "return_code", k->return_code);
-        if (bank_schema_records_misbookings(program) && is_misbooking(step)) {
-            json_object_set_new(e.args, "misbooked", json_true());
-        }
-    } else if ((is_purpose(who) || funder != NULL) && bank_schema_books_own(program)) {
-        e.action = "bank_own";
-        e.funder = funder;
-        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", ref, "purpose",
-                           funder != NULL ? "funding" : who + 1, "way", k->cents > 0 ? "in" : "out",
-                           "amount", amount, "booked", day);
-    } else {
-        e.action = k->cents > 0 ? "bank_received" : "bank_paid";
-        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*,s:s*}", "ref", ref, "who", who, "amount", amount,
-                           "booked", day, "batch", step->part, "former_batch",
-                           bank_schema_books_former_orders(program) ? former_batch(step) : NULL);
-    }
-    return e;
-}
-
-void bank_account_store_returns(struct bank_account *a, const struct match *m)
-{
-    for (size_t i = 0; i < m->order_count; i++) {
-        const struct match_order *o = &m->orders[i];
-        struct bank_tables *b = &a->tables[match_contract_of(m, o->who)];
-        if (o->return_code != NULL && failed(bank_returns_store(b, o))) {
-            report_warning("the order %s of %s was returned with the code %s, which could not be "
-                           "stored; check the account before the next export: %s",
-                           o->id, o->who, o->return_code, b->session.why.text);
-        }
-    }
-}
-
 void bank_account_done(struct bank_account *a)
 {
     for (size_t i = 0; i < a->count; i++) {
@@ -543,4 +486,5 @@ void bank_account_done(struct bank_account *a)
     free(a->elsewhere.list);
     free(a->outside.list);
     json_decref(a->others);
+    bank_lines_done(&a->lines);
 }

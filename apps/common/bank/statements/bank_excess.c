@@ -149,29 +149,33 @@ json_t *bank_excess_list(struct bank_tables *b, int32_t today)
     return find(b, b->orders, b->order_count, &debtors, today);
 }
 
-/* A withdrawn order that the bank has executed has a warning of its own (bank_repeated.h). */
-static void add_importing_payers(struct bank_tables *b, size_t contract, const struct match *m,
-                                 const struct bank_tables_event *events, bool dry,
-                                 struct map *debtors)
+static bool is_booked_in(const struct match *m, const struct match_step *s, size_t contract)
 {
-    for (size_t i = 0; i < m->step_count; i++) {
-        const struct match_step *s = &m->steps[i];
-        if (events[i].refusal == NULL && s->batch == NULL && s->withdrawn == NULL &&
-            s->booking.cents > 0 && match_contract_of(m, s->booking.who) == contract) {
+    return s->refusal == NULL && s->booking.who != NULL &&
+           match_contract_of(m, s->booking.who) == contract;
+}
+
+/* A withdrawn order that the bank has executed has a warning of its own (bank_report.c). */
+static void add_importing_payers(struct bank_tables *b, size_t contract, const struct match *m,
+                                 bool dry, struct map *debtors)
+{
+    for (const struct match_step *s = m->steps; s < m->steps + m->step_count; s++) {
+        if (is_booked_in(m, s, contract) && s->order == NULL && s->former == NULL &&
+            s->booking.cents > 0) {
             (void)add_debtor(b, debtors, match_bare(m, s->booking.who));
         }
     }
-    for (size_t i = 0; i < m->step_count && dry; i++) {
-        const struct match_booking *k = &m->steps[i].booking;
-        struct debtor *d = map_get(debtors, bytes_text(match_bare(m, k->who)));
-        if (d != NULL && events[i].refusal == NULL && match_contract_of(m, k->who) == contract) {
-            d->uncovered -= k->cents;
+    for (const struct match_step *s = m->steps; s < m->steps + m->step_count && dry; s++) {
+        struct debtor *d = is_booked_in(m, s, contract)
+                               ? map_get(debtors, bytes_text(match_bare(m, s->booking.who)))
+                               : NULL;
+        if (d != NULL) {
+            d->uncovered -= s->booking.cents;
         }
     }
 }
 
-json_t *bank_excess_after_import(const struct bank_account *a, const struct match *m,
-                                 const struct bank_tables_event *events, bool dry)
+json_t *bank_excess_after_import(const struct bank_account *a, const struct match *m, bool dry)
 {
     json_t *all = json_array();
     for (size_t c = 0; c < a->count; c++) {
@@ -179,7 +183,7 @@ json_t *bank_excess_after_import(const struct bank_account *a, const struct matc
         struct match_order *orders = arena_new(&b->arena, b->order_count + 1, sizeof *orders);
         struct map debtors = {0};
         size_t count = 0;
-        add_importing_payers(b, c, m, events, dry, &debtors);
+        add_importing_payers(b, c, m, dry, &debtors);
         /* The matcher's orders have the states that the import leaves. */
         for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
             if (is_open_debit(o) && match_contract_of(m, o->who) == c && count < b->order_count) {

@@ -19,8 +19,7 @@ json_t *bank_excess_list(struct bank_tables *b, int32_t today);
 json_t *bank_excess_list_transfers(struct bank_tables *b, int32_t today);
 
 /* Warns of those whose debtor has a payment in this import. `dry`: the ledger lacks its steps. */
-json_t *bank_excess_after_import(const struct bank_account *a, const struct match *m,
-                                 const struct bank_tables_event *events, bool dry);
+json_t *bank_excess_after_import(const struct bank_account *a, const struct match *m, bool dry);
 
 /* Whether that one of `batches` (bank_export.h) was ordered by an earlier export. */
 bool bank_excess_is_given_again(const json_t *batches, const char *name);

@@ -14,7 +14,8 @@ static const char *letter_for(struct bank_tables *b, const char *who)
     return is_community ? arena_printf(&b->arena, "statement %s --to %s", b->law.name, who) : NULL;
 }
 
-static void advise_contract(const struct bank_status *s, size_t contract, const struct map *undone)
+static void advise_contract(const struct bank_status *s, size_t contract,
+                            const struct map *returned)
 {
     const struct match *m = s->match;
     struct bank_tables *b = &s->account->tables[contract];
@@ -23,7 +24,7 @@ static void advise_contract(const struct bank_status *s, size_t contract, const 
     for (size_t i = 0; i < m->order_count; i++) {
         const struct match_order *o = &m->orders[i];
         const bool is_rejected = s->events[i] != NULL && s->events[i]->refusal == NULL;
-        const bool is_returned = o->ref != NULL && map_get(undone, bytes_text(o->ref)) != NULL;
+        const bool is_returned = map_get(returned, bytes_text(o->id)) != NULL;
         if (o->cents > 0 && (is_rejected || is_returned) &&
             match_contract_of(m, o->who) == contract) {
             name_list_add(&names, match_bare(m, o->who), &b->arena);
@@ -39,17 +40,17 @@ static void advise_contract(const struct bank_status *s, size_t contract, const 
     }
 }
 
-void bank_failed_debits_advise(const struct bank_status *s, const struct bank_tables_event *events)
+void bank_failed_debits_advise(const struct bank_status *s)
 {
-    struct map undone = {0};
+    struct map returned = {0};
     for (size_t i = 0; i < s->match->step_count; i++) {
         struct match_step *step = &s->match->steps[i];
-        if (match_step_is_return(step) && events[i].refusal == NULL) {
-            (void)map_put(&undone, bytes_text(step->of), step);
+        if (step->action == MATCH_RETURN && step->order != NULL && step->refusal == NULL) {
+            (void)map_put(&returned, bytes_text(step->order->id), step);
         }
     }
     for (size_t i = 0; i < s->account->count; i++) {
-        advise_contract(s, i, &undone);
+        advise_contract(s, i, &returned);
     }
-    map_done(&undone);
+    map_done(&returned);
 }

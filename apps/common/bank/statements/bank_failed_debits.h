@@ -5,7 +5,7 @@
 #include "apps/common/bank/statements/bank_status.h"
 
 /* Says on standard error which command writes to their payers, for the contracts that have such a
- * letter. `events` has one for each step of the match, and all were sent. */
-void bank_failed_debits_advise(const struct bank_status *s, const struct bank_tables_event *events);
+ * letter. All steps were sent. */
+void bank_failed_debits_advise(const struct bank_status *s);
 
 #endif

@@ -15,8 +15,7 @@ static err take_closed_day(struct bank_tables *b, void *day, const json_t *key, 
     return err_ok();
 }
 
-json_t *bank_late_report(const struct bank_account *account, const struct match *m,
-                         const struct bank_tables_event *events)
+json_t *bank_late_report(const struct bank_account *account, const struct match *m)
 {
     json_t *all = json_array();
     for (size_t c = 0; c < account->count && m->step_count > 0; c++) {
@@ -29,9 +28,9 @@ json_t *bank_late_report(const struct bank_account *account, const struct match 
         }
         for (size_t i = 0; i < m->step_count; i++) {
             const struct match_booking *k = &m->steps[i].booking;
-            const bool is_here = events[i].contract == NULL ? c == 0 : events[i].contract == b;
-            if (is_here && events[i].refusal == NULL && k->day <= closed) {
-                const char *ref = match_ledger_ref(m, k->ref);
+            const bool is_here = k->who != NULL && match_contract_of(m, k->who) == c;
+            if (is_here && m->steps[i].refusal == NULL && k->day <= closed) {
+                const char *ref = k->ref;
                 name_list_add(&refs, ref, &b->arena);
                 json_array_append_new(all, json_pack("{s:s,s:s}", "ref", ref, "counts_on",
                                                      bank_tables_day(b, closed + 1)));

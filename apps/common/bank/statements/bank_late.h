@@ -4,9 +4,7 @@
 
 #include "apps/common/bank/statements/bank_account.h"
 
-/* Names them on standard error, and returns a new list of {ref, counts_on}. `events` has one for
- * each step of the match. */
-json_t *bank_late_report(const struct bank_account *account, const struct match *m,
-                         const struct bank_tables_event *events);
+/* Names them on standard error, and returns a new list of {ref, counts_on}. */
+json_t *bank_late_report(const struct bank_account *account, const struct match *m);
 
 #endif

@@ -139,11 +139,6 @@ err bank_mapping_confirm(struct bank_tables *b, const struct bank_mapping *mappi
                           "--save-mapping FILE, and give --mapping FILE next time");
 }
 
-bool bank_mapping_is_settled(const struct bank_mapping *mapping, const struct columns *c)
-{
-    return c->heading_count == 0 || is_confirmed(mapping);
-}
-
 json_t *bank_mapping_json(const struct bank_mapping *mapping, const struct columns *c)
 {
     if (c->heading_count == 0) {

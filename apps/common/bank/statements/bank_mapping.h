@@ -24,7 +24,4 @@ err bank_mapping_confirm(struct bank_tables *b, const struct bank_mapping *mappi
 /* NULL if no table was read. */
 json_t *bank_mapping_json(const struct bank_mapping *mapping, const struct columns *c);
 
-/* False if the files have a table whose columns nobody has confirmed. */
-bool bank_mapping_is_settled(const struct bank_mapping *mapping, const struct columns *c);
-
 #endif

@@ -10,17 +10,28 @@
 enum { EARLY_DAYS = 31 }; /* a bank may book a batch before its due date */
 #define INDEX_ARENA ((size_t)2 << 30)
 
-void bank_mentions_init(struct bank_mentions *ret, const struct match *m, struct arena *a)
+void bank_mentions_init(struct bank_mentions *ret, const struct match *m, const struct camt *c)
 {
-    const struct camt *c = m->camt;
-    *ret = (struct bank_mentions){.match = m};
-    ret->refs = (const char **)arena_new(a, c->entry_count + 1, sizeof *ret->refs);
-    map_init(&ret->batches, 0, 0);
-    for (const struct camt_entry *e = c->entries; e < c->entries + c->entry_count; e++) {
-        if (strcmp(e->ref, e->spare) != 0) { /* a spare reference begins with its day */
-            ret->refs[ret->ref_count++] = e->ref;
+    *ret = (struct bank_mentions){.match = m, .camt = c};
+}
+
+/* Walks the payments of the lines that are not assigned yet. It starts all zero. */
+struct walk {
+    size_t account, line, payment;
+};
+
+static const struct camt_payment *next_payment(const struct match *m, struct walk *w)
+{
+    for (; w->account < m->account_count; w->account++, w->line = 0) {
+        const struct line_list lines = m->accounts[w->account]->lines;
+        for (; w->line < lines.count; w->line++, w->payment = 0) {
+            const struct bank_line *line = lines.at[w->line];
+            if ((line->rest != 0 || line->is_mixed) && w->payment < line->details.count) {
+                return &line->details.payments[w->payment++];
+            }
         }
     }
+    return NULL;
 }
 
 static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
@@ -90,28 +101,20 @@ static int32_t earliest_due(const struct bank_mentions *mentions, const struct c
 int32_t bank_mentions_window_start(const struct bank_mentions *mentions)
 {
     const struct match *m = mentions->match;
-    const struct camt *c = m->camt;
-    int32_t first = camt_read_count(c) > 0 ? INT32_MAX : mentions->last_due;
+    const struct camt *c = mentions->camt;
+    const int32_t first = m->lines_since < CIVIL_DAY_MAX ? m->lines_since : mentions->last_due;
+    struct walk walk = {0};
     int32_t due = INT32_MAX;
     for (size_t i = 0; i < c->status_count; i++) {
         due = earlier(due, due_of(mentions, bytes_text(c->statuses[i].id)));
     }
-    for (size_t i = 0; i < c->statement_count; i++) {
-        first = earlier(first, c->statements[i].opening_day);
-    }
-    for (size_t i = 0; i < c->entry_count; i++) {
-        first = earlier(first, c->entries[i].day);
-    }
-    for (size_t i = 0; i < c->payment_count; i++) {
-        const int32_t named = earliest_due(mentions, &c->payments[i]);
-        const bool any_order = named == INT32_MAX && return_is_claimed(&c->payments[i]);
+    for (const struct camt_payment *p; (p = next_payment(m, &walk)) != NULL;) {
+        const int32_t named = earliest_due(mentions, p);
+        const bool any_order = named == INT32_MAX && return_is_claimed(p);
         due = earlier(due, any_order ? 0 : named);
     }
     for (size_t i = 0; i < m->word_count; i++) {
         due = earlier(due, due_of(mentions, session_text(m->words[i].to)));
-    }
-    if (m->recalls) {
-        due = 0;
     }
     const int32_t start = earlier(first - BANK_WINDOW_DAYS, due - EARLY_DAYS);
     return start > 0 ? start : 0;
@@ -126,11 +129,11 @@ static bool is_transfer(const struct bank_mentions *mentions, const struct camt_
 struct bank_transfers bank_mentions_transfers(const struct bank_mentions *mentions,
                                               struct match_contract *contracts, size_t count)
 {
-    const struct camt *c = mentions->match->camt;
+    struct walk walk = {0};
     struct bank_transfers found = {false, false};
     struct match trial = {.contracts = contracts, .contract_count = count};
     arena_init(&trial.arena, INDEX_ARENA);
-    for (const struct camt_payment *p = c->payments; p < c->payments + c->payment_count; p++) {
+    for (const struct camt_payment *p; (p = next_payment(mentions->match, &walk)) != NULL;) {
         if (!is_transfer(mentions, p) || found.has_unknown_number) {
             continue;
         }

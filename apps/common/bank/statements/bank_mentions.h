@@ -7,19 +7,18 @@
 
 struct bank_mentions {
     const struct match *match;
-    const char **refs; /* the bank's references; in the arena */
-    size_t ref_count;
+    const struct camt *camt;
     struct map batches; /* by name: the due date */
     int32_t last_due;   /* of those; 0 if there are none */
 };
 
-/* `m` has its statements and words. */
-void bank_mentions_init(struct bank_mentions *ret, const struct match *m, struct arena *a);
+/* `m` has its lines and words. */
+void bank_mentions_init(struct bank_mentions *ret, const struct match *m, const struct camt *c);
 
 err bank_mentions_add_batches(struct bank_mentions *mentions, struct bank_tables *b) ERR_MUST_USE;
 
-/* Early enough for the statements' days, for every batch that they or the reports name, and for
- * any order if a return names none. Without statements, the last batch stands for their days. */
+/* Early enough for the lines' days, for every batch that they or the reports name, and for any order
+ * if a return names none. Without lines, the last batch stands for their days. */
 int32_t bank_mentions_window_start(const struct bank_mentions *mentions);
 
 /* About the credits that are neither an order nor its return. */

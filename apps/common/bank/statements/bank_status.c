@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "apps/common/bank/orders/bank_rejections.h"
-#include "apps/formats/bank/match_steps.h"
+#include "apps/formats/bank/shares.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 
@@ -26,7 +26,11 @@ void bank_status_apply(struct bank_account *a, struct match *m, struct bank_stat
         .match = m,
         .was_open = arena_new(arena, m->order_count + 1, sizeof(bool)),
         .events = arena_new(arena, m->order_count + 1, sizeof(struct bank_tables_event *))};
-    status_match_run(m->camt, m->orders, m->order_count, m->latest_floor, &ret->reports);
+    int32_t floor = CIVIL_DAY_MIN;
+    for (size_t i = 0; i < a->count; i++) {
+        floor = a->floors[i] > floor ? a->floors[i] : floor;
+    }
+    status_match_run(a->camt, m->orders, m->order_count, floor, &ret->reports);
     for (size_t i = 0; i < m->order_count; i++) {
         struct match_order *o = &m->orders[i];
         if (o->rejection != NULL && o->state == MATCH_OPEN) {
@@ -45,6 +49,13 @@ void bank_status_store(const struct bank_status *s)
         bank_rejections_store_reports(b, s->match->orders + first, s->reports.contradicted + first,
                                       b->order_count);
         first += b->order_count;
+    }
+    /* A take-back may state a reason that the report lacked. */
+    for (size_t i = 0; i < s->match->step_count; i++) {
+        const struct match_step *step = &s->match->steps[i];
+        if (step->action == MATCH_SET_ASIDE && step->order != NULL) {
+            bank_rejections_store(contract_of(s, step->order), step->order, 1);
+        }
     }
 }
 
@@ -87,8 +98,8 @@ static struct standing standing_of(const struct bank_status *s, size_t index)
     if (o->state == MATCH_WITHDRAWN) {
         return (struct standing){"withdrawn_before", NULL, false};
     }
-    const struct match_booking *booking = match_booked(s->match, o->ref);
-    if (booking != NULL && booking->undone) {
+    const struct booked *booking = shares_booking_of(s->match, o);
+    if (booking != NULL && booking->booking.undone) {
         return (struct standing){"returned", NULL, false};
     }
     /* Without its booking, it may have been returned long ago. */
@@ -133,7 +144,7 @@ static bool add_notes(const struct bank_status *s, json_t *list)
     for (size_t i = 0; i < s->reports.note_count; i++) {
         const struct status_note *n = &s->reports.notes[i];
         done = done && n->kind != STATUS_NOTE_UNCLEAR &&
-               (n->kind != STATUS_NOTE_FOREIGN || camt_read_count(s->match->camt) > 0);
+               (n->kind != STATUS_NOTE_FOREIGN || s->account->camt->statement_count > 0);
         json_array_append_new(list, json_pack("{s:s,s:o,s:s*,s:s*,s:o}", "kind", KINDS[n->kind],
                                               "file", show_text(bytes_text(n->file)), "order",
                                               n->order == NULL ? NULL : n->order->id, "who",

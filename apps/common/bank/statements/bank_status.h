@@ -16,7 +16,7 @@ struct bank_status {
     size_t event_count;                      /* set by bank_status_apply */
 };
 
-/* Applies the reports of m->camt to its orders, before match_run. A rejected order that is open
+/* Applies the reports of a->camt to its orders, before match_run. A rejected order that is open
  * counts as withdrawn from then on, even if another party must withdraw it. */
 void bank_status_apply(struct bank_account *a, struct match *m, struct bank_status *ret);
 

@@ -71,31 +71,3 @@ err bank_advances_name_bookings(struct bank_tables *b)
     }
     return e;
 }
-
-err bank_advances_send(struct bank_tables *b, struct bank_tables_event *events, size_t count)
-{
-    struct bank_tables_event *all = arena_new(&b->arena, (2 * count) + 1, sizeof *all);
-    size_t at = 0;
-    for (const struct bank_tables_event *e = events; e < events + count; e++) {
-        all[at++] = *e;
-        if (e->funder != NULL) {
-            all[at - 1].with_next = true;
-            all[at++] = (struct bank_tables_event){
-                .contract = e->contract,
-                .action = "assign_advance",
-                .args = json_pack("{s:O,s:s}", "ref", json_object_get(e->args, "ref"), "paid_by",
-                                  e->funder),
-                .with_next = e->with_next};
-        }
-    }
-    const err result = bank_tables_send(b, all, at);
-    at = 0;
-    for (struct bank_tables_event *e = events; e < events + count; e++) {
-        const struct bank_tables_event *last = &all[at + (e->funder != NULL)];
-        e->contract = all[at].contract;
-        e->args = NULL;
-        e->refusal = all[at].refusal != NULL ? all[at].refusal : last->refusal;
-        at = (size_t)(last - all) + 1;
-    }
-    return result;
-}

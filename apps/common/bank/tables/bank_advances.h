@@ -16,8 +16,4 @@ err bank_advances_read_funders(struct bank_tables *b, struct match_contract *c) 
 /* Gives the funding entries among b->bookings the name of their funder. */
 err bank_advances_name_bookings(struct bank_tables *b) ERR_MUST_USE;
 
-/* Like bank_tables_send, and adds `assign_advance` to each event with a `funder`, atomically. */
-err bank_advances_send(struct bank_tables *b, struct bank_tables_event *events,
-                       size_t count) ERR_MUST_USE;
-
 #endif

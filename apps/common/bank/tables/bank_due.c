@@ -162,12 +162,11 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
         return err_ok(); /* the account is funded outside the contract */
     }
     /* The history has read the window's bookings. */
-    err e = b->window.is_set ? bank_window_read_earlier(b, NULL, 0) : bank_tables_read_bookings(b);
+    err e = b->window.is_set ? bank_window_read_sum(b, &balance) : bank_tables_read_bookings(b);
     e = failed(e) ? e : retention_add_forgotten(&b->law, &balance, &is_hidden);
     if (failed(e) || is_hidden) {
         return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
     }
-    balance += b->window.unread_cents;
     for (size_t i = 0; i < b->booking_count; i++) {
         balance += b->bookings[i].cents;
         has_funding |= !b->bookings[i].undone &&

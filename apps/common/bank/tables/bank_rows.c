@@ -5,6 +5,7 @@
 #include "apps/common/bank/tables/bank_tables.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
@@ -203,14 +204,16 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
 
 static err find_open_batches(struct bank_tables *b)
 {
-    const struct rows_request items = bank_tables_rows_of(b->law.name, "bank_item");
+    struct rows_request items = bank_tables_rows_of(b->law.name, "bank_item");
     if (b->window.knows_open_batches || !bank_tables_has(b, "bank_item")) {
         return err_ok();
     }
     b->window.knows_open_batches = true;
     map_init(&b->window.open_batches, 0, 0);
-    return bank_tables_query(b, bank_window_where(b, items, "ref", ROW_ABSENT, NULL), note_if_open,
-                             NULL);
+    /* Two comparisons: a test for one state would make each node build its party index. */
+    items = bank_tables_where(b, items, "state", ROW_ABOVE, "booked");
+    items = bank_tables_where(b, items, "state", ROW_BELOW, "withdrawn");
+    return bank_tables_query(b, items, note_if_open, NULL);
 }
 
 err bank_tables_read_orders(struct bank_tables *b)
@@ -287,26 +290,49 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
     return err_ok();
 }
 
-err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
+static err take_reversal(struct bank_tables *b, void *undone, const json_t *key, const json_t *row)
+{
+    struct match_booking *k = map_get(undone, bytes_in(json_array_get(key, 0)));
+    if (k != NULL) {
+        k->reverses = arena_text(&b->arena, bytes_in(json_object_get(row, "of")));
+        k->is_undo = strcmp(json_get_text(row, "kind"), "undo") == 0;
+    }
+    return err_ok();
+}
+
+/* A reader of the bookings who may not read this table finds the undos by their names. */
+static err read_reversals(struct bank_tables *b)
+{
+    SCOPED(map) undone = {0};
+    for (struct match_booking *k = b->bookings; k < b->bookings + b->booking_count; k++) {
+        if (k->undone) {
+            map_put(&undone, bytes_text(k->ref), k);
+        }
+    }
+    const err e = undone.count == 0
+                      ? err_ok()
+                      : bank_tables_each_row(b, "bank_reversal", take_reversal, &undone);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+static err read_entries(struct bank_tables *b, const char *contract)
 {
     const struct rows_request all = bank_tables_rows_of(contract, "bank_entry");
     b->booking_count = 0;
     return bank_tables_query(b, bank_window_since(b, all, "booked"), take_booking, NULL);
 }
 
-static int by_ref(const void *a, const void *b)
+err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract)
 {
-    return strcmp(((const struct match_booking *)a)->ref, ((const struct match_booking *)b)->ref);
+    TRY(read_entries(b, contract));
+    match_mark_void(b->bookings, b->booking_count);
+    return err_ok();
 }
 
 err bank_tables_read_bookings(struct bank_tables *b)
 {
-    TRY(bank_tables_read_bookings_of(b, b->law.name));
-    for (size_t i = 0; i < b->window.namesake_count; i++) {
-        bank_tables_append_booking(b, b->window.namesakes[i]);
-    }
-    if (b->window.namesake_count > 0) {
-        qsort(b->bookings, b->booking_count, sizeof *b->bookings, by_ref);
-    }
+    TRY(read_entries(b, b->law.name));
+    TRY(read_reversals(b));
+    match_mark_void(b->bookings, b->booking_count);
     return bank_advances_name_bookings(b);
 }

@@ -45,9 +45,9 @@ bool bank_schema_books_own(const struct rules_program *p)
     return argument_type(p, "bank_own", "purpose") != NULL;
 }
 
-bool bank_schema_records_misbookings(const struct rules_program *p)
+bool bank_schema_records_rebookings(const struct rules_program *p)
 {
-    return argument_type(p, "bank_returned", "misbooked") != NULL;
+    return argument_type(p, "bank_undo", "rebooked") != NULL;
 }
 
 bool bank_schema_records_rejections(const struct rules_program *p)

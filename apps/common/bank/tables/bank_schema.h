@@ -31,8 +31,8 @@ bool bank_schema_records_rejections(const struct rules_program *p);
 /* Whether a withdrawn or repeated transfer can be booked beyond the payee's credit. */
 bool bank_schema_books_former_orders(const struct rules_program *p);
 
-/* Whether bank_returned tells a correction from a return. */
-bool bank_schema_records_misbookings(const struct rules_program *p);
+/* Whether bank_undo is told that the same party gets the money again. */
+bool bank_schema_records_rebookings(const struct rules_program *p);
 
 bool bank_schema_has_recoveries(const struct rules_program *p);
 

@@ -105,6 +105,17 @@ static void take_outcome(struct bank_tables *b, const struct event_outcome *o,
     }
 }
 
+/* The other events of an atomic request fail by clause 0.7. */
+static const struct event_outcome *find_cause(const struct submit_reply *r)
+{
+    for (const struct event_outcome *o = r->outcomes; o < r->outcomes + r->outcome_count; o++) {
+        if (o->end != END_ACCEPTED && !bytes_equal(o->clause, bytes_text("0.7"))) {
+            return o;
+        }
+    }
+    return NULL;
+}
+
 static err send_parcel(struct bank_tables *b, struct parcel *p)
 {
     struct session *s = &b->session;
@@ -140,8 +151,9 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     if (r->outcome_count != body.event_count) {
         return err_fail(&s->why, ERR_DENIED, "the ledger did not evaluate the request's events");
     }
+    const struct event_outcome *cause = p->atomic ? find_cause(r) : NULL;
     for (size_t i = 0; i < r->outcome_count; i++) {
-        take_outcome(b, &r->outcomes[i], p->of[i]);
+        take_outcome(b, cause != NULL ? cause : &r->outcomes[i], p->of[i]);
     }
     return err_ok();
 }
@@ -314,7 +326,10 @@ static err require_current(struct bank_tables *b)
 {
     static const char *const ARGUMENTS[] = {"bank_order.amounts", "bank_withdraw.return_code",
                                             "bank_returned.return_code", NULL};
-    const struct contract_needs needs = {.arguments = ARGUMENTS, .if_table = "bank_entry"};
+    static const char *const EVENTS[] = {"bank_record", "bank_undo", NULL};
+    const struct contract_needs needs = {.events = b->settings.imports ? EVENTS : NULL,
+                                         .arguments = ARGUMENTS,
+                                         .if_table = "bank_entry"};
     return up_to_date_require(&b->law, &needs);
 }
 

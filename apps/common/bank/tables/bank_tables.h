@@ -47,6 +47,7 @@ struct bank_settings {
     bool local;            /* a follower may answer */
     bool needs_people;
     bool records;         /* or previews that, so ledger and contract must be up to date */
+    bool imports;         /* so the contract must also record lines */
     bool shares_account;  /* with another contract, so its list and `own` may be missing */
     bool for_orders;      /* only the list of the party that signs orders will do */
     bool keeps_version;   /* of the list, in the directory */
@@ -87,7 +88,6 @@ struct bank_tables_event {
     const char *action;
     json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
-    const char *funder;  /* whose advance this funding entry is, or NULL; see bank_advances.h */
     const char *refusal; /* set by bank_tables_send; NULL if the event was accepted */
 };
 

@@ -8,7 +8,7 @@
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
-enum { LOOKUPS_MAX = 32, GROWTH = 256 }; /* lookups: of one RowsBatch */
+enum { LOOKUPS_MAX = 32 }; /* lookups: of one RowsBatch */
 
 void bank_window_set(struct bank_tables *b, int32_t start)
 {
@@ -69,7 +69,7 @@ static struct rows_request earlier_bookings(struct bank_tables *b)
                              bank_tables_day(b, b->window.start));
 }
 
-static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
+err bank_window_read_sum(struct bank_tables *b, int64_t *ret)
 {
     struct session *s = &b->session;
     struct rows_request q = earlier_bookings(b);
@@ -82,64 +82,8 @@ static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
                         "party that signs the bank events, or of its institution",
                         b->law.name);
     }
-    b->window.unread_cents = r->sum;
-    *ret_rows = r->sum_rows;
+    *ret = r->sum;
     return err_ok();
-}
-
-static err take_namesake(struct bank_tables *b, void *seen, const json_t *key, const json_t *row)
-{
-    struct bank_window *w = &b->window;
-    struct match_booking one;
-    TRY(bank_tables_booking(b, key, row, &one));
-    if (one.day < w->start && map_put(seen, bytes_text(one.ref), b) == NULL) {
-        if (w->namesake_count % GROWTH == 0) {
-            w->namesakes = mem_resize(w->namesakes, w->namesake_count + GROWTH, sizeof one);
-        }
-        w->namesakes[w->namesake_count++] = one;
-        w->unread_cents -= one.cents;
-    }
-    return err_ok();
-}
-
-static struct bytes booking_place(struct bank_tables *b, const char *ref, const char *suffix)
-{
-    json_auto_t *key = json_pack("s+", ref, suffix);
-    SCOPED_FREE char *quoted = json_dumps(key, JSON_ENCODE_ANY);
-    const char *place = arena_printf(&b->arena, "bank_entry[%s]", quoted == NULL ? "\"\"" : quoted);
-    return bytes_text(place);
-}
-
-/* The bookings of an entry are REF, REF#... and REF@..., which all sort before REFA. */
-static err read_namesakes(struct bank_tables *b, const char *const *refs, size_t count,
-                          struct map *seen)
-{
-    struct rows_request requests[LOOKUPS_MAX];
-    const struct rows_request all = bank_tables_rows_of(b->law.name, "bank_entry");
-    for (size_t next = 0; next < count;) {
-        size_t used = 0;
-        for (; used < LOOKUPS_MAX && next < count; used++, next++) {
-            requests[used] = all;
-            requests[used].from_place = booking_place(b, refs[next], "");
-            requests[used].before_place = booking_place(b, refs[next], "A");
-        }
-        TRY(look_up(b, requests, used, take_namesake, seen));
-    }
-    return err_ok();
-}
-
-err bank_window_read_earlier(struct bank_tables *b, const char *const *refs, size_t count)
-{
-    uint64_t rows = 0;
-    struct map seen;
-    require(b->window.namesake_count == 0);
-    if (b->window.is_set) {
-        TRY(read_sum(b, &rows));
-    }
-    map_init(&seen, 0, 0);
-    const err e = rows == 0 ? err_ok() : read_namesakes(b, refs, count, &seen);
-    map_done(&seen);
-    return e;
 }
 
 /* ---- earlier orders, and bills ---- */
@@ -186,7 +130,6 @@ err bank_window_each_unpaid_bill(struct bank_tables *b, bank_tables_on_row *take
 void bank_window_done(struct bank_window *w)
 {
     free((void *)w->unread_parts);
-    free(w->namesakes);
     map_done(&w->open_batches);
     *w = (struct bank_window){0};
 }

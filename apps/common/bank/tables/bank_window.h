@@ -1,7 +1,7 @@
 /* Limits what a bank command reads, so that a month's work does not grow with the ledger's age.
  *
  *   before the window                          | 14 months        | the statements or the due date
- *   bookings: their sum, and reused references | every booking
+ *   bookings: their sum                        | every booking
  *   orders: only batches with an open order    | every order
  *   invoices: none                             | every invoice
  *
@@ -25,10 +25,6 @@ struct bank_window {
     bool knows_open_batches;
     const char **unread_parts; /* owned: the keys of bank_batch whose orders were left out */
     size_t unread_part_count;
-    /* Of bookings before the window; see bank_window_read_earlier. */
-    struct match_booking *namesakes; /* owned */
-    size_t namesake_count;
-    int64_t unread_cents; /* of the others */
 };
 
 struct bank_tables;
@@ -44,10 +40,8 @@ struct rows_request bank_window_where(struct bank_tables *b, struct rows_request
 struct rows_request bank_window_since(struct bank_tables *b, struct rows_request q,
                                       const char *field);
 
-/* Reads the sum of the earlier bookings, and those that have one of these references: some banks
- * begin their numbers again each year. */
-err bank_window_read_earlier(struct bank_tables *b, const char *const *refs,
-                             size_t count) ERR_MUST_USE;
+/* The sum of the bookings before the window, which must be set. */
+err bank_window_read_sum(struct bank_tables *b, int64_t *ret) ERR_MUST_USE;
 
 /* Whether the party has an order that bank_tables_read_orders has left out. */
 err bank_window_has_earlier_order(struct bank_tables *b, const char *who, bool *ret) ERR_MUST_USE;
