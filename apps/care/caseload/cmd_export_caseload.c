@@ -10,10 +10,11 @@
 #include <unistd.h>
 
 #include "apps/care/caseload/fact.h"
-#include "apps/care/caseload/files.h"
 #include "apps/care/caseload/numbering.h"
 #include "apps/care/caseload/recorded.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/rows.h"
@@ -26,6 +27,11 @@ enum { EXPORT_BYTES_MAX = 1 << 30 };
 static const struct option OPTIONS[] = {
     {"from", "DATE", "the first day that the other scheme pays for; required", false},
     {"as", "PARTY", "the funder; default: the profile's party", false},
+    {"end-budgets", NULL,
+     "end the budgets that run on that day, so that only the other scheme\npays; required if there "
+     "are any",
+     false},
+    {"dry-run", NULL, "show the totals without writing the file or ending a budget", false},
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -69,8 +75,8 @@ struct exporting {
     struct numbering numbering;
     struct arena arena;
     struct buf csv;
-    struct buf endings; /* CSV of the `amend` events that end the budgets in this scheme */
-    const char *path, *end_path;
+    json_t *endings; /* the arguments of the `amend` events that end the budgets in this scheme */
+    const char *path;
     int32_t from;
     int32_t unpaid_from; /* no day from it on is paid or held */
     json_t *clients;     /* the set of the written budgets' holders */
@@ -146,10 +152,9 @@ static void put_ending(struct exporting *x, const json_t *b)
     const bool has_earlier_days = recorded_day(b, "from") < x->from;
     const int64_t cents = has_earlier_days ? -json_get_int(b, "granted") : 0;
     const int32_t before = has_earlier_days ? x->from : recorded_day(b, "before");
-    csv_put_text(&x->arena, json_get_text(b, "id"), &x->endings);
-    buf_put_text(&x->endings,
-                 arena_printf(&x->arena, ",%s,%s\r\n", case_cents_text(&x->arena, cents, "EUR"),
-                              case_day_text(&x->arena, before)));
+    json_array_append_new(x->endings, json_pack("{s:s,s:s,s:s}", "id", json_get_text(b, "id"),
+                                                "amount", case_cents_text(&x->arena, cents, "EUR"),
+                                                "before", case_day_text(&x->arena, before)));
 }
 
 static void put_budget(struct exporting *x, const json_t *b)
@@ -271,7 +276,6 @@ static void put_cases(struct exporting *x)
     const json_t *one;
     buf_put_text(&x->csv, "\xef\xbb\xbf");
     put_row(x, HEADINGS);
-    buf_put_text(&x->endings, "id,amount,before\r\n");
     json_object_foreach(x->recorded.budgets, name, one)
     {
         put_budget(x, one);
@@ -338,15 +342,69 @@ static err check_unpaid(struct exporting *x)
 
 /* ---- the command ---- */
 
-/* The import cannot check this, because the other ledger does not read this one. */
-static void warn_of_running_budgets(struct exporting *x, const char *funder)
+static err check_endings(void *ctx, const struct submit_reply *reply)
 {
-    (void)fflush(stdout);
-    report_warning(
-        "the budgets still run here, so both schemes would pay for the same days. "
-        "Before you import %s, end them with `concordat request import %s %s --event amend "
-        "--as %s`. Then repeat this export to another file: it must say that no budget runs",
-        x->path, x->scheme.names[SCHEME_CARE], x->end_path, funder);
+    struct exporting *x = ctx;
+    for (size_t i = 0; i < reply->outcome_count; i++) {
+        if (reply->outcomes[i].end != END_ACCEPTED) {
+            return err_fail(&x->session.why, ERR_DENIED,
+                            "a budget could not be ended (%.*s), so %s is not written; correct "
+                            "that, and repeat the command",
+                            BYTES_ARG(outcome_reason(&reply->outcomes[i])), x->path);
+        }
+    }
+    return err_ok();
+}
+
+/* An interrupted export has ended some budgets, so only its draft has their periods. */
+static err write_draft(struct exporting *x, const char *draft)
+{
+    struct errtext *why = &x->session.why;
+    SCOPED(buf) earlier = buf_empty(EXPORT_BYTES_MAX);
+    if (access(draft, F_OK) != 0) {
+        return keyfile_write_secret(draft, buf_bytes(&x->csv), why);
+    }
+    TRY(keyfile_read_public(draft, &earlier, why));
+    JSON_EACH (ending, x->endings) {
+        const char *cell = arena_printf(&x->arena, "id:%s", json_get_text(ending, "id"));
+        if (memmem(buf_bytes(&earlier).data, buf_bytes(&earlier).size, cell, strlen(cell)) ==
+            NULL) {
+            return err_fail(why, ERR_INVALID,
+                            "%s is of an interrupted export, and lacks the budget %s; add its row, "
+                            "and repeat the command",
+                            draft, json_get_text(ending, "id"));
+        }
+    }
+    return err_ok();
+}
+
+/* The other ledger cannot see this one, so the file gets its name only once no budget runs here. */
+static err hand_over(struct exporting *x, const char *funder)
+{
+    const char *draft =
+        arena_printf(&x->arena, "%s.%s.part", x->path, case_day_text(&x->arena, x->from));
+    SCOPED(sender)
+    sender = {.law = &x->scheme.parts[SCHEME_CARE],
+              .signer = funder,
+              .events_max = SENDER_EVENTS_MAX,
+              .on_reply = check_endings,
+              .ctx = x};
+    if (x->running > 0 && !given_has(x->session.given, "end-budgets")) {
+        return err_fail(
+            &x->session.why, ERR_DENIED,
+            "budgets still run here (%zu), so both schemes would pay for the same days; "
+            "nothing was written. Add --end-budgets, or --dry-run to see the totals",
+            x->running);
+    }
+    TRY(x->running > 0 ? sender_load_key(&sender) : err_ok());
+    TRY(write_draft(x, draft));
+    JSON_EACH (ending, x->endings) {
+        TRY(sender_add(&sender, "amend", json_incref(ending)));
+    }
+    TRY(sender_flush(&sender));
+    return rename(draft, x->path) == 0
+               ? err_ok()
+               : err_fail(&x->session.why, ERR_IO, "cannot rename %s to %s", draft, x->path);
 }
 
 static void report(const struct exporting *x, const char *funder, const char *left)
@@ -354,16 +412,16 @@ static void report(const struct exporting *x, const char *funder, const char *le
     const char *from = given_value(x->session.given, "from");
     if (x->session.given->json) {
         show_json_line(json_pack(
-            "{so so* sI sI sI sI sI ss sO}", "file", show_text(bytes_text(x->path)), "end_file",
-            x->running > 0 ? show_text(bytes_text(x->end_path)) : NULL, "clients",
+            "{so sI sI sI sI sI ss sO}", "file", show_text(bytes_text(x->path)), "clients",
             (json_int_t)json_object_size(x->clients), "budgets", (json_int_t)x->budgets, "running",
             (json_int_t)x->running, "agreements", (json_int_t)x->agreements, "representatives",
             (json_int_t)x->representatives, "left", left, "left_out", x->left_out));
         return;
     }
-    printf("Wrote %s: %zu clients, %zu budgets with %s left, %zu agreements, %zu representatives\n",
-           x->path, json_object_size(x->clients), x->budgets, left, x->agreements,
-           x->representatives);
+    const bool is_dry = given_has(x->session.given, "dry-run");
+    printf("%s %s: %zu clients, %zu budgets with %s left, %zu agreements, %zu representatives\n",
+           is_dry ? "Would write" : "Wrote", x->path, json_object_size(x->clients), x->budgets,
+           left, x->agreements, x->representatives);
     for (size_t i = 0; i < json_array_size(x->left_out); i++) {
         printf("Left out: %s\n", json_string_value(json_array_get(x->left_out, i)));
     }
@@ -373,6 +431,8 @@ static void report(const struct exporting *x, const char *funder, const char *le
                funder, from);
         return;
     }
+    printf("%s the budgets that ran on %s or later: %zu\n", is_dry ? "Would end" : "Ended", from,
+           x->running);
     printf("Raise 'Already spent' by what earlier days will still cost here, and add the "
            "representatives\nthat another issuer has attested. Import the file on %s or later.\n",
            from);
@@ -387,10 +447,8 @@ static err export_cases(struct exporting *x, const struct given *g)
         return err_fail(&s->why, ERR_INVALID, "whose caseload is it? Give --as FUNDER");
     }
     x->path = g->arguments[0];
-    x->end_path = case_files_end_path(&x->arena, x->path);
-    const char *taken = access(x->path, F_OK) == 0 ? x->path : x->end_path;
-    if (access(taken, F_OK) == 0) {
-        return err_fail(&s->why, ERR_INVALID, "%s exists; name a new file", taken);
+    if (access(x->path, F_OK) == 0) {
+        return err_fail(&s->why, ERR_INVALID, "%s exists; name a new file", x->path);
     }
     TRY(scheme_load(s, g->contract, &x->scheme));
     TRY(numbering_read(&x->scheme.parts[SCHEME_CARE], funder, &x->arena, &x->numbering));
@@ -409,17 +467,11 @@ static err export_cases(struct exporting *x, const struct given *g)
         leave_out(x, "representatives that are hidden from", reader != NULL ? reader : funder,
                   "an officer does not read them; export with the funder's own profile");
     }
-    if (x->csv.overflow || x->endings.overflow) {
+    if (x->csv.overflow) {
         return err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", x->path);
     }
-    if (x->running > 0) {
-        TRY(keyfile_write_secret(x->end_path, buf_bytes(&x->endings), &s->why));
-    }
-    TRY(keyfile_write_secret(x->path, buf_bytes(&x->csv), &s->why));
+    TRY(given_has(g, "dry-run") ? err_ok() : hand_over(x, funder));
     report(x, funder, case_cents_text(&x->arena, x->left_cents, "EUR"));
-    if (x->running > 0) {
-        warn_of_running_budgets(x, funder);
-    }
     return err_ok();
 }
 
@@ -435,7 +487,7 @@ static int run(const struct given *g)
     }
     arena_init(&x.arena, EXPORT_BYTES_MAX);
     buf_init(&x.csv, EXPORT_BYTES_MAX);
-    buf_init(&x.endings, EXPORT_BYTES_MAX);
+    x.endings = json_array();
     x.clients = json_object();
     x.served = json_object();
     x.left_out = json_array();
@@ -444,7 +496,7 @@ static int run(const struct given *g)
     json_decref(x.served);
     json_decref(x.left_out);
     buf_done(&x.csv);
-    buf_done(&x.endings);
+    json_decref(x.endings);
     arena_done(&x.arena);
     recorded_done(&x.recorded);
     scheme_done(&x.scheme);
@@ -462,9 +514,8 @@ const struct command CARE_EXPORT_CASELOAD = {
     "spent, and its days before --from as paid, so the other scheme refuses them. Import FILE on\n"
     "that day or later. Parties keep their names; the file has no names of people, addresses\n"
     "or accounts.\n\n"
-    "Nothing changes in the ledger, so budgets that run still pay here. A second file,\n"
-    "NAME-end.csv, ends them: send it with `request import --event amend` before you\n"
-    "import FILE.",
+    "Budgets that still run would be paid by both schemes, so FILE is then written only with\n"
+    "--end-budgets. That ends them here on the day before, and keeps their amounts.",
     OPTIONS,
-    "  concordat care export caseload city.care caseload.csv --from 2028-01-01\n",
+    "  concordat care export caseload city.care caseload.csv --from 2028-01-01 --end-budgets\n",
     run};

@@ -55,11 +55,6 @@ static const char *stem_of(struct arena *a, const char *path, const char *ending
     return arena_text(a, bytes_of(path, size));
 }
 
-const char *case_files_end_path(struct arena *a, const char *caseload)
-{
-    return arena_printf(a, "%s-end.csv", stem_of(a, caseload, ""));
-}
-
 static void add_reader(struct people *people, const char *party, const char *reader)
 {
     struct person *person = map_get(&people->by_party, bytes_text(party));

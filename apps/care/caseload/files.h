@@ -22,9 +22,6 @@ err case_files_write(struct case_files *files, const struct case_plan *p,
 /* Accepts an all-zero struct. */
 void case_files_done(struct case_files *files);
 
-/* The name of the file that ends the budgets of an exported caseload. */
-const char *case_files_end_path(struct arena *a, const char *caseload);
-
 /* The headings and an example row. Fails with EXISTS or IO. */
 err case_files_write_blank(const char *path, struct errtext *reterr) ERR_MUST_USE;
 

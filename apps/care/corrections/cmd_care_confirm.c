@@ -282,6 +282,20 @@ static err confirm(struct confirm_command *c)
     return err_ok();
 }
 
+/* Other obstacles only say that somebody else confirms, or that it is too early. */
+static bool leaves_out_stale(const struct confirm_command *c)
+{
+    const struct entries *blocked = &c->confirmation.blocked;
+    for (size_t i = 0; i < blocked->count && c->submitted; i++) {
+        const enum obstacle obstacle = blocked->items[i]->obstacle;
+        if (obstacle == OBSTACLE_STALE || obstacle == OBSTACLE_STALE_CORRECTION ||
+            obstacle == OBSTACLE_STALE_REVIEW) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int run(const struct given *g)
 {
     struct confirm_command c = {.given = g};
@@ -291,7 +305,7 @@ static int run(const struct given *g)
     }
     c.confirmation.book = &c.book;
     const err e = confirm(&c);
-    code = c.confirmation.rejected.count > 0 ? EXIT_REFUSED : EXIT_DONE;
+    code = c.confirmation.rejected.count > 0 || leaves_out_stale(&c) ? EXIT_REFUSED : EXIT_DONE;
     if (!failed(e) && c.refusal != NULL) {
         (void)fflush(stdout);
         code = complain(EXIT_REFUSED, "nothing was recorded: %s", c.refusal);
@@ -312,8 +326,8 @@ const struct command CARE_CONFIRM = {
     "terminal it then asks. Otherwise --total and --checksum name the list, as an\n"
     "earlier run or the first officer's command has printed them. If the list differs,\n"
     "nothing is recorded and the exit code is 1.\n\n"
-    "A proposal whose facts have changed since it was made is left out. The command\n"
-    "reports what has become overpaid, and is safe to repeat.",
+    "A proposal whose facts have changed since it was made is left out, with exit\n"
+    "code 1. The command reports what has become overpaid, and is safe to repeat.",
     OPTIONS,
     "  concordat care confirm rijnstad.pgb\n"
     "  concordat care confirm rijnstad.pgb --kind paper --total '1234.50 EUR'\n"

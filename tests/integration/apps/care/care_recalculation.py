@@ -299,7 +299,7 @@ def manual_correction(o):
     o.cap("Wlz", 18)
     equal(column(o.recalculate("--client", DAAN)["not_judged"], "obstacle"),
           {"daan/1/1": "correction_waits"}, "a recalculation leaves a manual correction alone")
-    equal(column(o.confirm()["blocked"], "obstacle"), {"daan/1/1": "stale_correction"},
+    equal(column(o.confirm(code=1)["blocked"], "obstacle"), {"daan/1/1": "stale_correction"},
           "which is not booked at the old rate either")
     o.confirm_seen("--drop")
 

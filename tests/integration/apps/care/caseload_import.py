@@ -487,13 +487,20 @@ def export(north):
     other.apply()
     other.apply(profile=north.profile)
 
-    def write(care, name, since=first, code=0):
+    def write(care, name, since=first, code=0, options=("--end-budgets",)):
         path = os.path.join(bench.folder, name)
         return path, bench.run("care", "export", "caseload", care, path, "--from", since, "--json",
-                               code=code, profile=north.profile)
+                               *options, code=code, profile=north.profile)
 
     check("paid twice" in write(north.scheme.care, "early.csv", month(-12), 2)[1].stderr,
           "days that are paid are not exported")
+    path, said = write(north.scheme.care, "export.csv", code=1, options=())
+    check("--end-budgets" in said.stderr and not os.path.exists(path),
+          "no file is written while both schemes would pay")
+    officer = north.scheme.profile(north.scheme.officers(north.party)[0])
+    check("the funder's own profile" in bench.run(
+        "care", "export", "caseload", north.scheme.care, path, "--from", first, "--dry-run",
+        "--as", north.party, profile=officer).stdout, "an officer is told what her file may lack")
     path, said = write(north.scheme.care, "export.csv")
     written = json.loads(said.stdout)
     done = bench.json("care", "import", "caseload", other.care, path, profile=north.profile)
@@ -501,10 +508,6 @@ def export(north):
     equal([done[one] for one in totals], [written[one] for one in totals], "all of it is imported")
     check(written["representatives"] > 0, "with representatives")
     check("hidden" not in str(written["left_out"]), "none of which is hidden from the funder")
-    officer = north.scheme.profile(north.scheme.officers(north.party)[0])
-    check("the funder's own profile" in bench.run(
-        "care", "export", "caseload", north.scheme.care, path + ".officer.csv", "--from", first,
-        "--as", north.party, profile=officer).stdout, "an officer is told what her file may lack")
     terms = "holder", "caregiver", "kind", "rate", "functions", "minutes", "top_up", "until"
     old = north.table(north.scheme.agreements, "agreement")
     for key, new in north.table(other.agreements, "agreement").items():
@@ -517,17 +520,16 @@ def export(north):
         equal(bench.json("account", "show", place, profile=north.profile)["amount"],
               north.balance("avail", number), f"{number} has what was left")
     check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
-    check(f"{written['end_file']} --event amend" in said.stderr, "the export says how to end them")
+    equal(json.loads(write(north.scheme.care, "ended.csv", options=())[1].stdout)["running"], 0,
+          "the old scheme pays for no later day")
 
-    ending = json.loads(write(other.care, "again.csv", month(2))[1].stdout)["end_file"]
-    bench.run("request", "import", other.care, ending, "--event", "amend", "--as", north.party,
-              profile=north.profile)
+    write(other.care, "again.csv", month(2))
     said = bench.run("care", "export", "caseload", other.care, path + ".check.csv", "--from",
                      month(2), profile=north.profile)
     check(f"No budget of {north.party} runs on or after {month(2)}" in said.stdout
           and "warning" not in said.stderr,
-          "that file ends all budgets, also one that begins later")
-    earlier = json.loads(write(other.care, "earlier.csv")[1].stdout)
+          "it ends all budgets, also one that begins later")
+    earlier = json.loads(write(other.care, "earlier.csv", options=["--dry-run"])[1].stdout)
     equal(earlier["running"], written["running"] - 1, "the others still pay for earlier days")
 
 
