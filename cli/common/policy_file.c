@@ -80,7 +80,8 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
     return policy;
 }
 
-void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control)
+err policy_file_check_sensitive(const struct rules_policy *policy, bool access_control,
+                                struct errtext *reterr)
 {
     const char *readers = access_control ? "the officers of every institution with a node, and "
                                            "every client certificate of a reader's institution,"
@@ -88,13 +89,15 @@ void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_c
     for (size_t i = 0; i < policy->statement_count; i++) {
         if (policy->statements[i]->kind == POLICY_SENSITIVE ||
             policy->statements[i]->kind == POLICY_SECRET) {
-            report_warning("%.*s holds sensitive data (%.*s), and strict reads are off: %s can "
-                           "read it. To turn them on, run `concordat proposal new action "
-                           "setting_change --arg name=strict_reads --arg value=true`",
-                           BYTES_ARG(policy->program->facts.contract),
-                           BYTES_ARG(policy->statements[i]->title), readers);
+            return err_fail(reterr, ERR_DENIED,
+                            "%.*s holds sensitive data (%.*s), and strict reads are off, so %s "
+                            "could read it; first run `concordat proposal new action "
+                            "setting_change --arg name=strict_reads --arg value=true`",
+                            BYTES_ARG(policy->program->facts.contract),
+                            BYTES_ARG(policy->statements[i]->title), readers);
         }
     }
+    return err_ok();
 }
 
 static bool publishes(const struct rules_policy *policy, struct bytes table)

@@ -24,8 +24,9 @@ struct rules_policy *policy_file_tested(const struct rules_program *program, str
 struct law_file;
 int policy_file_compiles(const struct law_file *env, struct source_file file, struct arena *a);
 
-/* For a ledger without strict reads: says who can read the data marked as sensitive. */
-void policy_file_warn_sensitive(const struct rules_policy *policy, bool access_control);
+/* For a ledger without strict reads. DENIED if the policy marks data as sensitive or secret. */
+err policy_file_check_sensitive(const struct rules_policy *policy, bool access_control,
+                                struct errtext *reterr) ERR_MUST_USE;
 
 /* For a contract with retention: says which of its public tables the policy, which may be NULL,
  * does not open to everybody. The second reads the policy beside the contract's file. */

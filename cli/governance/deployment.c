@@ -128,6 +128,12 @@ static err read_policy(struct session *s, const struct policy_source *source, ui
     return err_ok();
 }
 
+/* An upgrade opens nothing further, and the registries protect the data that is there already. */
+static bool begins_application(const struct rules_facts *f)
+{
+    return f->replaces == 0 && !bytes_has_prefix(f->contract, bytes_text("registry."));
+}
+
 static err put_policy(struct session *s, const struct rules_program *program,
                       const struct policy_source *source, const struct status_reply *status,
                       struct buf *args)
@@ -139,9 +145,9 @@ static err put_policy(struct session *s, const struct rules_program *program,
     if (policy == NULL) {
         return already_printed(s);
     }
-    const err e = check_imports(s, policy, source);
-    if (!failed(e) && !status->strict_reads) {
-        policy_file_warn_sensitive(policy, status->closed_books);
+    err e = check_imports(s, policy, source);
+    if (!failed(e) && !status->strict_reads && begins_application(rules_program_facts(program))) {
+        e = policy_file_check_sensitive(policy, status->closed_books, &s->why);
     }
     policy_file_warn_retention(program, policy);
     if (source->kept.size == 0) {

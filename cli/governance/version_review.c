@@ -114,17 +114,49 @@ static struct version_history history_after(struct reviewer *r,
     return after;
 }
 
-static void review_date(struct reviewer *r, const struct version_history *after)
+/* All after the line that states the version and its day. */
+static struct bytes rules_of(struct bytes text)
+{
+    const uint8_t *heading = memmem(text.data, text.size, "\ncontract ", strlen("\ncontract "));
+    const uint8_t *end = text.data + text.size;
+    const uint8_t *rest =
+        heading == NULL ? NULL : memchr(heading + 1, '\n', (size_t)(end - heading - 1));
+    return rest == NULL ? text : bytes_of(rest, (size_t)(end - rest));
+}
+
+/* Then the new version only extends today's rules to earlier days. */
+static err has_same_rules(struct reviewer *r, const struct deployed_version *today, bool *ret)
+{
+    struct session *s = r->session;
+    const struct rules_facts *last = rules_program_facts(r->added[r->count - 1]);
+    const struct get_contract_request q = {.name = last->contract,
+                                           .version = (uint64_t)today->number};
+    struct get_contract_reply *reply = NULL;
+    struct bytes answer;
+    get_contract_request_encode(&q, &s->request);
+    err e = session_ask_into(s, METHOD_GET_CONTRACT, &r->arena, &answer);
+    e = failed(e) ? e : get_contract_reply_decode(answer, &r->arena, &reply, &s->why);
+    *ret = !failed(e) && bytes_equal(rules_of(reply->text), rules_of(last->text));
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+static err review_date(struct reviewer *r, const struct version_history *after)
 {
     const struct deployed_version *first = after->versions + after->count - r->count;
     const struct deployed_version *today = version_in_force(after, after->count, after->today);
-    if (today != NULL && today < first && today->effective > first->effective) {
+    bool is_extension = false;
+    if (today == NULL || today >= first || today->effective <= first->effective) {
+        return err_ok();
+    }
+    TRY(has_same_rules(r, today, &is_extension));
+    if (!is_extension) {
         char day[11];
         rules_day_print(today->effective, day);
         json_object_set_new(r->result, "shadowed",
                             json_pack("{s:I,s:I,s:s}", "version", (json_int_t)first->number, "by",
                                       (json_int_t)today->number, "effective", day));
     }
+    return err_ok();
 }
 
 static void review_timers(struct reviewer *r, struct bytes contract,
@@ -210,7 +242,7 @@ static err review(struct reviewer *r, const struct bytes *args, size_t count)
         return err_ok();
     }
     const struct version_history after = history_after(r, &c->history);
-    review_date(r, &after);
+    TRY(review_date(r, &after));
     review_timers(r, first->contract, &after);
     TRY(review_policies(r, c));
     TRY(review_restorations(r, c));

@@ -96,6 +96,19 @@ def one_vote_erases_a_list(bench, positions):
           "a request that is not erased is named")
 
 
+def sensitive_data_needs_strict_reads(bench):
+    path = os.path.join(bench.folder, "clinic.rules")
+    with open(path, "w", encoding="utf-8") as f:
+        f.write('rules 1\ncontract test.clinic version 1 effective 2020-01-01 "A clinic"\n'
+                'party desk = "teller"\ntable visit [who: party] { on_day: date }\n'
+                'on see(who: party, on_day: date) signed by desk dated on_day {\n'
+                '  clause 1 "A visit is noted"\n  set visit[who] = { on_day: on_day }\n}\n')
+    with open(path.replace(".rules", ".access"), "w", encoding="utf-8") as f:
+        f.write('access 1 for version 1\nsensitive "who is ill" on table visit\n')
+    check("name=strict_reads" in bench.run("contract", "deploy", path, code=1).stderr,
+          "a new contract with sensitive data is refused while every institution would read it")
+
+
 def test(bench, _args):
     sys.path.insert(0, python_package.installed(bench.build))
     api = importlib.import_module("concordat")
@@ -121,6 +134,7 @@ def test(bench, _args):
     bench.raise_to_current()
     one_vote_erases_a_list(bench, positions)
     an_untested_successor_is_refused(bench)
+    sensitive_data_needs_strict_reads(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"],
           "an audit replays all of it")
 
