@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "apps/formats/bank/downloads.h"
 #include "input/text_encoding.h"
 #include "tests/unit/apps/formats/bank/statement.h"
 #include "tests/unit/findings_print.h"
@@ -373,7 +374,12 @@ static bool covers(const char *xml, int32_t day_of_august)
     read_bytes(&c, xml, strlen(xml));
     camt_finish(&c);
     assert_int_equal(c.statement_count, 1);
-    const bool covered = camt_covers(&c, &c.statements[0], AUGUST_17 - 17 + day_of_august);
+    struct hmac salt;
+    struct download *d = NULL;
+    const int32_t day = AUGUST_17 - 17 + day_of_august;
+    hmac_init(&salt, bytes_text("salt"));
+    assert_int_equal(downloads_make(&c, &salt, &c.names, &d), 1);
+    const bool covered = d->first <= day && day <= d->last;
     findings_done(&f);
     camt_done(&c);
     return covered;

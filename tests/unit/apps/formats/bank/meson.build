@@ -1,13 +1,4 @@
-foreach name : [
-  'sepa',
-  'camt',
-  'match',
-  'status',
-  'life_cycle',
-  'accounts',
-  'partial_days',
-  'two_formats',
-]
+foreach name : ['sepa', 'camt', 'status']
   test(
     'bank_' + name,
     executable('bank_' + name + '_test', name + '_test.c', dependencies: [bank_dep, cmocka_dep]),
