@@ -3,18 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/bank/statements/bank_kept.h"
 #include "apps/common/bank/tables/bank_tables.h"
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"
-#include "apps/formats/bank/kept.h"
-#include "apps/formats/bank/match_rejected.h"
+#include "apps/formats/bank/match_batch.h"
+#include "apps/formats/bank/match_returns.h"
 
 #define WRAPPED(name) extern typeof(name) __real_##name, __wrap_##name
 
-WRAPPED(match_rejected_cancels);
-WRAPPED(match_rejected_booked_share);
-WRAPPED(kept_statements);
+WRAPPED(match_take_batch);
+WRAPPED(match_take_return);
+WRAPPED(bank_kept_store);
+WRAPPED(lines_has_gap);
 WRAPPED(bank_tables_send);
 WRAPPED(list_import_refuse_corrected);
 WRAPPED(settle_run);
@@ -27,23 +29,40 @@ static bool is_planted(const char *name)
 }
 
 /* A rejected order that the bank books with its batch counts as a payment, */
-bool __wrap_match_rejected_cancels(const struct match *m, const struct match_order *o)
+bool __wrap_match_take_batch(struct match *m, struct match_item *item, struct match_order *batch,
+                             bool has_id)
 {
-    return !is_planted("rejected-order-paid") && __real_match_rejected_cancels(m, o);
+    if (!is_planted("rejected-order-paid")) {
+        return __real_match_take_batch(m, item, batch, has_id);
+    }
+    const struct match_order *end = match_batch_end(m, batch);
+    for (struct match_order *o = batch; o < end; o++) {
+        o->rejection = NULL;
+    }
+    return __real_match_take_batch(m, item, batch, true);
 }
 
 /* and its take-back does not undo that. */
-struct match_booking *
-__wrap_match_rejected_booked_share(struct match *m, const struct match_order *o, bool confirmed)
+void __wrap_match_take_return(struct match *m, struct match_item *item, struct match_order *o)
 {
-    return is_planted("rejected-order-paid") ? NULL
-                                             : __real_match_rejected_booked_share(m, o, confirmed);
+    if (is_planted("rejected-order-paid") && o->state == MATCH_WITHDRAWN) {
+        item->why = "its order is withdrawn";
+    } else {
+        __real_match_take_return(m, item, o);
+    }
 }
 
-/* An entry that comes before what it belongs to is reported once, and then forgotten. */
-json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
+/* A line that comes before what it belongs to is recorded, but its ids are forgotten. */
+err __wrap_bank_kept_store(struct bank_kept *k, const struct match *m, bool is_recorded)
 {
-    return is_planted("early-entry-forgotten") ? json_array() : __real_kept_statements(m, whys);
+    return is_planted("early-entry-forgotten") ? err_ok()
+                                               : __real_bank_kept_store(k, m, is_recorded);
+}
+
+/* A missing statement stops no debit. */
+bool __wrap_lines_has_gap(const struct line_state *s)
+{
+    return !is_planted("gap-overlooked") && __real_lines_has_gap(s);
 }
 
 /* An order names people, but no amounts. */

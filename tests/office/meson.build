@@ -26,8 +26,8 @@ concordat_bugs = executable(
   files('../../cli/main.c', 'bugs.c'),
   c_args: cli_args,
   link_args: [
-    '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
-    '-Wl,--wrap=match_rejected_cancels', '-Wl,--wrap=settle_run',
+    '-Wl,--wrap=bank_kept_store', '-Wl,--wrap=match_take_batch',
+    '-Wl,--wrap=match_take_return', '-Wl,--wrap=lines_has_gap', '-Wl,--wrap=settle_run',
     '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_tables_send',
     '-Wl,--wrap=list_import_refuse_corrected',
   ],
