@@ -47,6 +47,16 @@ static const struct example EXPANSIONS[] = {
      "procedure p(k) {\n  if k > 0 {\n    remove t[k]\n  }\n}\n"
      "on a() signed by x dated d() {\n  //+ do p(1)\n}\n",
      NULL, "on a() signed by x dated d() {\n  //+ if 1 > 0 {\n  //+   remove t[1]\n  //+ }\n}\n"},
+    {/* Only the first call inserts clauses, also those of the procedures that it calls. */
+     "procedure p() {\n  remove t[1]\n  clause 2 \"b\"\n  do q()\n}\n"
+     "procedure q() {\n  if y {\n    clause 3 \"c\"\n    remove t[2]\n  }\n}\n"
+     "on a() signed by x dated d() {\n  do p()\n}\n"
+     "on b() signed by x dated d() {\n  clause 4 \"d\"\n  do p()\n  remove t[3]\n}\n",
+     NULL,
+     "on a() signed by x dated d() {\n  remove t[1]\n  clause 2 \"b\"\n"
+     "  if y {\n    clause 3 \"c\"\n    remove t[2]\n  }\n}\n"
+     "on b() signed by x dated d() {\n  clause 4 \"d\"\n  remove t[1]\n"
+     "  if y {\n    remove t[2]\n  }\n  remove t[3]\n}\n"},
     {/* Parameters, defaults and types. */
      "party boss = \"b\"\ninclude m(signer: boss and clerk)\n",
      "// About it.\nmodule m(signer, ways: \"a\" | \"b\")\n\non e(way: ways) signed by signer "
