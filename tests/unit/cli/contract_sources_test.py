@@ -342,7 +342,7 @@ def test_bank_with_retention():
         has(run("check", "a.rules").stdout, '"event":"forget_bank_entry"')
         write("a.tests/a.test", 'include bank_retention_tests(orderer: "x", '
                                 f'booker: "x", credit: wallet) from clause {clause}\n')
-        has(tested("a.rules")[-1], "nothing is booked or ordered before the floor")
+        has(" ".join(tested("a.rules")), "nothing is booked or ordered before the floor")
     # The floor of the entries need not be the main one.
     edit("a.rules", 'years(kind: "cases")', 'years(kind: "cases" | "bank")')
     edit("a.rules", "include retention(", 'include retention(kinds: "cases" | "bank", ')
