@@ -159,8 +159,7 @@ class Offline(Ledger):
         self.lost[until].append(order)
 
     def rebook(self, ref, day, amount, bill):
-        self.submit(["bank"], "bank_returned", repeat=True, ref=f"{ref}/1", of=ref,
-                    booked=day, misbooked=True)
+        self.submit(["bank"], "bank_undo", repeat=True, ref=f"{ref}/1", of=ref)
         self.submit(["bank"], "bank_received", repeat=True, ref=f"{ref}/2", who=bill,
                     amount=eur(amount), booked=day)
 
