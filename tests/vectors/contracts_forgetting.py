@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from contracts_moments import leaves
-from contracts_play import ROOT, Line, Place, Run
+from contracts_play import ROOT, Line, Place, Run, number
 
 Event = tuple[str, str, Line]  # whom it concerns, its name and its arguments
 
@@ -29,6 +29,7 @@ PEOPLE = [*ALWAYS_HELD, "ann", "bob", "cleo", "dirk"]
 FIRST_YEAR, YEARS, ROUNDS_MAX, TIMERS_AT_ONCE = 2027, 6, 10, 64
 TOO_OLD = "this lies before the retention floor"
 PASS_TABLES = {"retention_sweep", "retention_count"}
+NOTHING = (0, {"received": "0.00 EUR"})  # a sweep of entries that cancel writes no sum
 FLOORS_AND_HOLDS = {"retention_floor", "former_floor", "legal_hold", "hold_count", "on_hold"}
 # `contract run` has one contract, and cannot remove a row of another. So the register is its own.
 REGISTER = """
@@ -145,6 +146,26 @@ class Story:
         elif who in ALWAYS_HELD and who in self.held:
             assert why == self.ask(self.whole, name, args, by).get("why"), f"{event}: {why}"
 
+    def on_statement(self, event: Event) -> Iterator[Event]:
+        """A payment as a share of a line whose rest is set aside. Some are booked wrongly first."""
+        who, name, args = event
+        ref, amount = args["ref"], number(args["amount"]) * (-1 if name == "bank_paid" else 1)
+        state = {"source": "camt", "has_balances": False,
+                 **dict.fromkeys(["since", "first_day", "opened", "closed"], self.today),
+                 **dict.fromkeys(["opening", "closing", "gap", "skipped_gap"], "0 EUR")}
+        line = {"line": ref, "day": args["booked"], "amount": f"{amount + 1} EUR", "digest": ""}
+        last = self.swept.books.rows.get(("bank_account", ("A",)), {}).get("revision", "")
+        yield "", "bank_record", {"account_id": "A", "last_revision": last, "next_revision": ref,
+                                  "account_state": state, "new_lines": [{**line, "mixed": True}],
+                                  "struck_lines": []}
+        yield "", "bank_set_aside", {"ref": f"{ref}#1", "of_line": ref, "amount": "1 EUR",
+                                     "why": "unrelated"}
+        if self.counts["bank_record"] % 4 == 0:
+            order = {"batch": args["batch"]} if "batch" in args else {}
+            yield who, name, {**args, "ref": f"{ref}#2", "of_line": ref}
+            yield who, "bank_undo", {"ref": f"{ref}#3", "of": f"{ref}#2", "of_line": ref, **order}
+        yield who, name, {**args, "of_line": ref}
+
     def change_hold(self, who: str, where: str) -> None:
         placed = self.held.pop(who, None)
         event = HOLD_EVENTS[placed][1] if placed else HOLD_EVENTS[where][0]
@@ -193,7 +214,8 @@ class Story:
     def compare(self) -> None:
         swept, forgotten, whole = (
             {place: value for part in (run.books.rows, run.books.balances)
-             for place, value in part.items() if value != 0 and place[0] not in PASS_TABLES}
+             for place, value in part.items()
+             if value not in NOTHING and place[0] not in PASS_TABLES}
             for run in (self.swept, self.forgotten, self.whole))
         for place in swept.keys() | forgotten.keys():
             assert swept.get(place) == forgotten.get(place), (

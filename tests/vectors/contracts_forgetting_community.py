@@ -18,7 +18,8 @@ class Community(Story):
     contract, kinds, deciders = "community", ["readings", "invoices"], [ORGANISER]
     corrections = {"close_part", "close_sale"}
     once = {"metering", "metering_day", "close_part", "close_sale", "bank_received", "bank_paid",
-            "bank_returned", "bank_order", "adjust", "pay_vat"}
+            "bank_returned", "bank_order", "adjust", "pay_vat", "bank_record", "bank_set_aside",
+            "bank_undo"}
     summarized = {"forgotten", "carried_forward", "bank_batch", "interval_total", "recorded",
                   "sales_billed"}
     events_per_year = 60
@@ -112,9 +113,9 @@ class Community(Story):
             yield who, "refund", {"who": who}
             yield who, "bank_order", {"batch": batch, "way": way, "due": self.today, "whom": [who]}
             ordered = {"batch": batch} if (batch, who) in self.swept.rows("bank_item") else {}
-            yield who, "bank_paid" if balance > 0 else "bank_received", {
+            yield from self.on_statement((who, "bank_paid" if balance > 0 else "bank_received", {
                 "ref": self.new("e"), "who": who, "amount": f"{abs(balance)} EUR",
-                "booked": self.today, **ordered}
+                "booked": self.today, **ordered}))
 
     def part(self, who: str) -> Iterator[Event]:
         yield who, "leave", {"who": who, "last_day": self.today - timedelta(1)}

@@ -13,7 +13,8 @@ OFFICE, CONTROLLER, BANK = "tax.office", "audit.dam", "bank.gateway"
 SIGNERS = {"set_rate": ["council.dam", OFFICE], "assess": [OFFICE], "object": [OFFICE],
            "reject_objection": [OFFICE], "bank_order": ["tax.collector"], "pay": [BANK],
            "bank_withdraw": ["tax.collector"], "bank_received": [BANK], "bank_paid": [BANK],
-           "bank_returned": [BANK]}
+           "bank_returned": [BANK], "bank_record": [BANK], "bank_set_aside": [BANK],
+           "bank_undo": [BANK]}
 DATED_TABLES = "assessment instalment dunning payment last_change objection correction".split()
 
 
@@ -21,7 +22,7 @@ class Taxes(Story):
     contract, kinds, deciders = "tax", ["cases"], [OFFICE, CONTROLLER]
     corrections = {"relieve", "correct_bill", "supplement"}
     once = {"assess", "pay", "bank_received", "bank_paid", "bank_returned", "bank_order", "relieve",
-            "supplement", "write_off"}
+            "supplement", "write_off", "bank_record", "bank_set_aside", "bank_undo"}
     summarized = {"forgotten", "receipt", "bank_batch", "owed", "uncollectable"}
     events_per_year = 50
     serial = 0
@@ -96,7 +97,7 @@ class Taxes(Story):
             if self.owed(bill) and self.draw.random() < 0.2:
                 yield who, "write_off", {**args, "grounds": "Hardship", "waived": True}
             elif self.owed(bill):
-                yield who, "bank_received", {**args, "booked": self.today}
+                yield from self.on_statement((who, "bank_received", {**args, "booked": self.today}))
         self.wait(timedelta(hours=2))
         if credit := self.swept.books.balances.get(("excess", (who,))):
             batch = self.new("o")

@@ -42,6 +42,10 @@ EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds {what}"
                for what in [own, "3445 assess instead of 3453",
                             f"699 bank_withdraw instead of {withdrawn}",
                             f"700 bank_received instead of {received}"]}
+# A timer, which no request holds.
+EXCEPTIONS |= {f"{release}/tax.rules{variant}: one request holds 195 set_off instead of {before}"
+               for release, before in [("0.5", 201), ("0.6", 207)]
+               for variant in ("", " with the optional lines")}
 # Without these arguments, a deposit counted twice, and a waiver covered charges that nobody saw.
 EXCEPTIONS |= {f"{release}/market.rules: events.pay_in.arguments.ref: now required"
                for release in ("0.1", "0.3", "0.4", "0.5", "0.6")}
@@ -59,11 +63,13 @@ EXCEPTIONS |= {f"{release}/{contract}.rules: events.{event}.arguments.{argument}
 LOWERED = {"care.rules": {"confirm": 700, "correct_claim": 750, "forget_claim": 2500,
                           "forget_monthly": 3500, "forget_overpaid": 2500, "object": 900,
                           "propose": 3000, "recalculate": 170, "split_claim": 750, "withdraw": 3000,
+                          "sweep_bank_entry": 3000,
                           **dict.fromkeys(["sweep_claim", "sweep_credit", "sweep_daily",
                                            "sweep_monthly", "sweep_overpaid", "sweep_timesheet"],
                                           200)},
+           "care-recovery.rules": {"sweep_bank_entry": 3000},
            "community.rules": {"adjust": 120, "forget_member": 500, "sweep_adjustment": 160,
-                               "sweep_member": 120},
+                               "sweep_bank_entry": 3000, "sweep_member": 120},
            "documents.rules": {"agree": 3000, "change": 450, "enter_agreement": 2500}}
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
