@@ -522,6 +522,7 @@ def export(north):
     check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
     equal(json.loads(write(north.scheme.care, "ended.csv", options=())[1].stdout)["running"], 0,
           "the old scheme pays for no later day")
+    north.run(*REASON, "--overwrite", rows=rows, code=(0, 1))  # the later stories need its budgets
 
     write(other.care, "again.csv", month(2))
     said = bench.run("care", "export", "caseload", other.care, path + ".check.csv", "--from",
