@@ -231,15 +231,31 @@ static int by_time(const void *left, const void *right)
     return follows != 0 ? follows : (a->first > b->first) - (a->first < b->first);
 }
 
+/* Whether the bank dates entries outside their statement, as by the value date in MT940. */
+static bool has_stray_entry(const struct camt *c)
+{
+    for (size_t k = 0; k < c->statement_count; k++) {
+        const struct camt_statement *s = &c->statements[k];
+        for (size_t i = s->first; i < s->first + s->count; i++) {
+            if (c->entries[i].day < s->opening_day || c->entries[i].day > s->closing_day) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* If the day's entries cancel out, equal balances do not show that s comes after them. */
 static bool continues(const struct camt *c, const struct camt_statement *s,
-                      const struct camt_statement *before)
+                      const struct camt_statement *before, bool has_strays)
 {
     int64_t moved = 0;
     if (!s->has_balances || !before->has_balances || s->format != before->format ||
-        s->format == CAMT_TABLE || s->opening_day != before->closing_day ||
-        s->opening != before->closing) {
+        s->format == CAMT_TABLE || s->opening != before->closing || before->is_continued) {
         return false;
+    }
+    if (s->opening_day != before->closing_day) {
+        return has_strays && s->opening_day > before->closing_day;
     }
     for (; before != NULL && before->closing_day == s->opening_day; before = before->previous) {
         for (size_t i = before->first; i < before->first + before->count; i++) {
@@ -252,17 +268,34 @@ static bool continues(const struct camt *c, const struct camt_statement *s,
     return true;
 }
 
+/* Each is continued only once, or files that overlap would repeat all earlier days for each day. Of
+ * two copies, the first has the longer chain. */
+static void link_previous(struct camt *c, size_t index, bool has_strays)
+{
+    struct camt_statement *s = &c->statements[index];
+    struct camt_statement *found = NULL;
+    for (size_t back = 1; back <= index && back <= PAGES_MAX; back++) {
+        struct camt_statement *before = s - back;
+        if (found != NULL && before->closing_day < found->closing_day) {
+            break;
+        }
+        found = continues(c, s, before, has_strays) ? before : found;
+    }
+    if (found != NULL) {
+        found->is_continued = true;
+    }
+    s->previous = found;
+}
+
 void camt_finish(struct camt *c)
 {
     if (c->statement_count > 1) {
         qsort(c->statements, c->statement_count, sizeof *c->statements, by_time);
     }
+    const bool has_strays = has_stray_entry(c);
     for (size_t i = 0; i < c->statement_count; i++) {
-        struct camt_statement *s = &c->statements[i];
-        for (size_t back = 1; back <= i && back <= PAGES_MAX && s->previous == NULL; back++) {
-            s->previous = continues(c, s, s - back) ? s - back : NULL;
-        }
-        name_entries(c, s);
+        link_previous(c, i, has_strays);
+        name_entries(c, &c->statements[i]);
     }
 }
 

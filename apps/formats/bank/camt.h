@@ -61,7 +61,8 @@ struct camt_statement {
     enum camt_format format;
     bool has_balances;
     bool partial;                          /* a notification: its days may have other entries */
-    const struct camt_statement *previous; /* the one that it continues within a day, or NULL */
+    const struct camt_statement *previous; /* the one that it may share a day with, or NULL */
+    bool is_continued;                     /* it is the previous one of another */
     char source[CAMT_SOURCE_SIZE]; /* the format; of a table, also what decides days and amounts */
 };
 

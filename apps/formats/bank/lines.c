@@ -51,12 +51,13 @@ void lines_sort(struct line_list list)
     }
 }
 
-static size_t count_before(struct line_list list, int64_t day)
+static size_t count_below(struct line_list list, int64_t day, int64_t cents)
 {
     size_t low = 0;
     for (size_t high = list.count; low < high;) {
         const size_t middle = low + ((high - low) / 2);
-        if (list.at[middle]->day < day) {
+        const struct bank_line *line = list.at[middle];
+        if (line->day < day || (line->day == day && line->cents < cents)) {
             low = middle + 1;
         } else {
             high = middle;
@@ -65,11 +66,32 @@ static size_t count_before(struct line_list list, int64_t day)
     return low;
 }
 
+static size_t count_before(struct line_list list, int64_t day)
+{
+    return count_below(list, day, INT64_MIN);
+}
+
+static struct line_list slice(struct line_list list, size_t begin, size_t end)
+{
+    return end > begin ? (struct line_list){list.at + begin, end - begin} : (struct line_list){0};
+}
+
 struct line_list lines_between(struct line_list list, int32_t first, int32_t last)
 {
-    const size_t begin = count_before(list, first);
-    const size_t end = count_before(list, (int64_t)last + 1);
-    return end > begin ? (struct line_list){list.at + begin, end - begin} : (struct line_list){0};
+    return slice(list, count_before(list, first), count_before(list, (int64_t)last + 1));
+}
+
+struct line_list lines_equal_to(struct line_list list, int32_t day, int64_t cents)
+{
+    return slice(list, count_below(list, day, cents), count_below(list, day, cents + 1));
+}
+
+/* Moves `count` lines within the list. */
+static void move_lines(struct line_list list, size_t to, size_t from, size_t count)
+{
+    if (count > 0 && to != from) {
+        memmove((void *)(list.at + to), (void *)(list.at + from), count * sizeof *list.at);
+    }
 }
 
 static struct line_list lines_of(struct line_list list, int32_t day)
@@ -272,14 +294,16 @@ static bool begins_day(const struct recording *r, struct line_list old)
            d->opening == account_balance(r->account, d->first - 1);
 }
 
-/* A balance can repeat within a day only if money came in and went out. */
+/* A balance can repeat within a day if money came in and went out. And a whole day opens with the
+ * recorded closing balance if the bank has since dated an equal amount earlier. */
 static bool continues_day(const struct recording *r, struct line_list old, struct difference diff)
 {
     const struct download *d = r->download;
     const bool is_one_way = (old.at[0]->cents > 0) == (old.at[old.count - 1]->cents > 0);
     return d->has_balances && r->account->state.has_balances &&
            r->account->state.closing.day == d->first &&
-           d->opening == r->account->state.closing.cents && (is_one_way || !diff.shares_amount);
+           d->opening == r->account->state.closing.cents && (is_one_way || !diff.shares_amount) &&
+           (d->opens_on_first || diff.has_fewer);
 }
 
 static void take_all(struct recording *r, struct line_list rows)
@@ -295,13 +319,14 @@ static bool count_day(struct recording *r, int32_t day)
     const struct line_list old = lines_of(r->account->lines, day);
     const struct line_list rows = lines_of(d->rows, day);
     const struct difference diff = compare_day(old, rows);
-    if (day == d->first && old.count > 0 && !begins_day(r, old)) {
-        r->continues_day = continues_day(r, old, diff);
-        if (r->continues_day) {
-            take_all(r, rows);
-            return true;
-        }
-        if (diff.pairs < old.count && diff.pairs < rows.count) {
+    const bool joins = day == d->first && old.count > 0;
+    if (joins && continues_day(r, old, diff)) {
+        r->continues_day = true;
+        take_all(r, rows);
+        return true;
+    }
+    if (joins && diff.pairs < old.count && !begins_day(r, old)) {
+        if (diff.pairs < rows.count) {
             return fail(r, LINE_PART_OF_DAY, day, day);
         }
     } else if ((day < d->last || diff.has_more) && (diff.has_fewer || diff.is_unclear)) {
@@ -324,25 +349,25 @@ static bool count_days(struct recording *r, int32_t first, int32_t last)
     return true;
 }
 
-static struct bank_line *find_unclaimed(struct line_list day, int64_t cents)
+/* The claimed ones come first. */
+static struct bank_line *find_unclaimed(struct line_list equal)
 {
     size_t low = 0;
-    for (size_t high = day.count; low < high;) { /* the claimed ones of an amount come first */
+    for (size_t high = equal.count; low < high;) {
         const size_t middle = low + ((high - low) / 2);
-        const struct bank_line *line = day.at[middle];
-        if (line->cents < cents || (line->cents == cents && line->twin != NULL)) {
+        if (equal.at[middle]->twin != NULL) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    return low < day.count && day.at[low]->cents == cents ? day.at[low] : NULL;
+    return low < equal.count ? equal.at[low] : NULL;
 }
 
 static bool claim_near(struct line_list lines, struct bank_line *row)
 {
     for (int32_t day = row->day - LINE_WEEK; day <= row->day + LINE_WEEK; day++) {
-        struct bank_line *line = find_unclaimed(lines_of(lines, day), row->cents);
+        struct bank_line *line = find_unclaimed(lines_equal_to(lines, day, row->cents));
         if (line != NULL) {
             line->twin = row;
             line->is_in_files = true;
@@ -378,26 +403,44 @@ static int32_t last_line_day(const struct line_account *a)
     return a->lines.count > 0 ? a->lines.at[a->lines.count - 1]->day : CIVIL_DAY_MIN;
 }
 
+int32_t lines_last_day(const struct line_account *a)
+{
+    return later(last_line_day(a), a->state.has_balances ? a->state.closing.day : CIVIL_DAY_MIN);
+}
+
 /* The first day by whose end both sources are shown to have listed the same money; or NO_DAY. */
 static int32_t find_seam(const struct recording *r)
 {
     const struct line_account *a = r->account;
     const struct download *d = r->download;
     const bool by_balances = d->has_balances && a->state.has_balances;
-    const int32_t known =
-        later(last_line_day(a), a->state.has_balances ? a->state.closing.day : CIVIL_DAY_MIN);
-    int64_t difference = by_balances ? d->opening - account_balance(a, d->first - 1) : 0;
+    const int32_t first = later(d->first, a->floor);
+    int64_t difference =
+        by_balances ? download_balance(d, first - 1).cents - account_balance(a, first - 1) : 0;
     int32_t agreed = 0;
-    for (int32_t day = d->first - 1; day <= earlier(known, d->last); day++) {
+    for (int32_t day = first - 1; day <= earlier(lines_last_day(a), d->last); day++) {
         const int64_t moved =
-            day < d->first ? 0 : total(lines_of(d->rows, day)) - total(lines_of(a->lines, day));
+            day < first ? 0 : total(lines_of(d->rows, day)) - total(lines_of(a->lines, day));
         difference += moved;
-        agreed = day > d->first && moved == 0 ? agreed + 1 : 0;
+        agreed = day > first && moved == 0 ? agreed + 1 : 0;
         if (by_balances ? difference == 0 : agreed == LINE_WEEK) {
             return by_balances ? day : day - (LINE_WEEK / 2);
         }
     }
-    return d->first <= a->state.first_day ? d->first - 1 : NO_DAY;
+    return d->first <= a->state.first_day ? first - 1 : NO_DAY;
+}
+
+/* Another source gives the days from `from` on, so their balances go. They stay while there is a gap,
+ * unless that source has its own: they alone can show that its lines fill the gap. */
+static void cut_balances(struct recording *r, int32_t from)
+{
+    struct line_account *a = r->account;
+    struct line_state *s = &a->state;
+    if (s->has_balances && s->closing.day >= from &&
+        (r->download->has_balances || unexplained(a) == a->unread_cents)) {
+        s->closing = (struct line_balance){from - 1, account_balance(a, from - 1)};
+        s->has_balances = s->opening.day < from - 1;
+    }
 }
 
 static bool take_over(struct recording *r)
@@ -417,19 +460,11 @@ static bool take_over(struct recording *r)
         }
         take_day(lines_of(a->lines, day), lines_of(d->rows, day), &r->fresh);
     }
+    compare_days(r, later(a->state.first_day, a->floor), seam);
     a->state.since = later(seam, last) + 1;
-    take_all(r, lines_between(d->rows, later(a->state.since, a->floor), d->last));
+    take_all(r, lines_between(d->rows, a->state.since, d->last));
+    cut_balances(r, a->state.since);
     return true;
-}
-
-/* The balances of the replaced days go with their lines. */
-static void cut_balances(struct line_account *a, int32_t from)
-{
-    struct line_state *s = &a->state;
-    if (s->has_balances && s->closing.day >= from) {
-        s->closing = (struct line_balance){from - 1, account_balance(a, from - 1)};
-        s->has_balances = s->opening.day < from - 1;
-    }
 }
 
 static void replace_days(struct recording *r, int32_t first, int32_t last)
@@ -445,37 +480,38 @@ static void replace_days(struct recording *r, int32_t first, int32_t last)
             recognize(rows.at[i]->twin, rows.at[i]);
         }
     }
-    for (size_t i = 0; i < old.count; i++) {
-        old.at[i]->is_struck = old.at[i]->twin == NULL;
-    }
     size_t kept = count_before(a->lines, first);
-    for (size_t i = kept; i < a->lines.count; i++) {
+    const size_t end = kept + old.count;
+    for (size_t i = kept; i < end; i++) {
         struct bank_line *line = a->lines.at[i];
+        line->is_struck = line->twin == NULL;
         if (!line->is_struck) {
             a->lines.at[kept++] = line;
         } else if (!line->is_new) {
             lines_append(&a->struck, line);
         }
     }
-    a->lines.count = kept;
+    move_lines(a->lines, kept, end, a->lines.count - end);
+    a->lines.count -= end - kept;
     a->state.since = earlier(a->state.since, first);
 }
 
+/* Only the download's days are sorted again, since an import may have thousands of downloads. */
 static void add_fresh(struct recording *r)
 {
     struct line_account *a = r->account;
-    int32_t first = INT32_MAX;
-    for (size_t i = 0; i < r->fresh.count; i++) {
-        first = earlier(first, r->fresh.at[i]->day);
-    }
-    const size_t sorted = count_before(a->lines, first);
+    const size_t begin = count_before(a->lines, r->download->first);
+    const size_t end = count_before(a->lines, (int64_t)r->download->last + 1);
+    const size_t later_count = a->lines.count - end;
     for (size_t i = 0; i < r->fresh.count; i++) {
         r->fresh.at[i]->is_new = r->fresh.at[i]->is_in_files = true;
         lines_add(a, r->fresh.at[i]);
     }
-    if (r->fresh.count > 0) {
-        lines_sort((struct line_list){a->lines.at + sorted, a->lines.count - sorted});
+    move_lines(a->lines, end + r->fresh.count, end, later_count);
+    for (size_t i = 0; i < r->fresh.count; i++) {
+        a->lines.at[end + i] = r->fresh.at[i];
     }
+    lines_sort(slice(a->lines, begin, end + r->fresh.count));
 }
 
 /* Only those of days for which the download has all recorded lines. */
@@ -526,7 +562,9 @@ static bool record_same_source(struct recording *r, int32_t first, int32_t repla
 {
     const struct line_state *s = &r->account->state;
     const struct download *d = r->download;
-    const int32_t cut = replace_from == NO_DAY ? INT32_MAX : later(replace_from, first);
+    /* The former source may have dated the file's first rows earlier. */
+    const int32_t reach = first < s->since ? r->account->floor : first;
+    const int32_t cut = replace_from == NO_DAY ? INT32_MAX : later(replace_from, reach);
     const int32_t counted = later(first, s->since);
     /* An overlap may reach back before the first statement that was ever imported. */
     compare_days(r, d->last >= s->since ? later(first, s->first_day) : first,
@@ -550,7 +588,7 @@ static bool record(struct recording *r, int32_t replace_from)
         is_recorded = record_same_source(r, first, replace_from);
     } else if (replace_from != NO_DAY && replace_from <= d->last) {
         const int32_t cut = later(replace_from, a->floor);
-        cut_balances(a, cut);
+        cut_balances(r, cut);
         replace_days(r, cut, CIVIL_DAY_MAX); /* an account has one source at a time */
         a->state.since = cut;
     } else if (d->last > last_line_day(a)) {

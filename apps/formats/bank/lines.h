@@ -45,6 +45,8 @@ struct bank_line {
     struct share *shares;
     const char *booked_in; /* another contract that has had a share, or NULL */
     bool is_linked;        /* bookings without a line: a line is assigned to them */
+    bool is_reserved;      /* a word on it has to wait for the keys of other lines */
+    size_t recalled_max;   /* the room in details.payments, if the matcher has allocated them */
 };
 
 /* Sorted by day, amount and digest. */
@@ -87,6 +89,7 @@ struct download {
     const char *file, *source;
     int32_t first, last;
     bool has_balances;
+    bool opens_on_first; /* its opening balance is dated that day, and not an earlier one */
     int64_t opening;
     struct line_list rows;
 };
@@ -123,6 +126,10 @@ void lines_begin(struct line_account *a);
 void lines_append(struct line_list *list, struct bank_line *line);
 void lines_sort(struct line_list list);
 struct line_list lines_between(struct line_list list, int32_t first, int32_t last);
+struct line_list lines_equal_to(struct line_list list, int32_t day, int64_t cents);
+
+/* The last day of which the account has a line or a balance. */
+int32_t lines_last_day(const struct line_account *a);
 
 /* Adds the download's new rows to the account, and gives known lines its details. From the day
  * `replace_from` on, unless that is NO_DAY, it strikes the lines that the download lacks. Returns

@@ -2,12 +2,12 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/bank/match_batch.h"
 #include "apps/formats/bank/match_convert.h"
 #include "apps/formats/bank/match_keys.h"
 #include "apps/formats/bank/match_likely.h"
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_words.h"
-#include "apps/formats/bank/returns.h"
 #include "apps/formats/bank/shares.h"
 #include "base/mem.h"
 
@@ -78,30 +78,31 @@ static void add_bookings(struct match *m)
     }
 }
 
-static void add_asides(struct match *m)
+static void add_aside(struct match *m, const struct match_aside *a)
 {
-    for (const struct match_aside *a = m->asides; a < m->asides + m->aside_count; a++) {
-        struct bank_line *line = map_get(&m->by_name, match_line_name(a->ref));
-        struct bank_line *entered =
-            a->booked_as == NULL ? NULL : map_get(&m->by_name, bytes_text(a->booked_as));
-        map_put(&m->used, bytes_text(a->ref), m);
+    struct bank_line *line = map_get(&m->by_name, match_line_name(a->ref));
+    struct share share = {.kind = a->kind, .ref = a->ref, .cents = a->cents};
+    map_put(&m->used, bytes_text(a->ref), m);
+    if (a->kind == SHARE_REJECTED && a->booked_as != NULL) {
+        share.rejected = map_get(&m->by_id, bytes_text(a->booked_as));
+    } else if (a->booked_as != NULL) {
+        struct bank_line *entered = map_get(&m->by_name, bytes_text(a->booked_as));
+        share.booked_as = a->booked_as;
         if (entered != NULL) {
             entered->is_linked = true;
         }
-        if (line != NULL && a->kind == SHARE_ELSEWHERE) {
-            line->booked_in = a->booked_in;
-        } else if (line != NULL) {
-            shares_add(
-                m, line,
-                (struct share){
-                    .kind = a->kind, .ref = a->ref, .cents = a->cents, .booked_as = a->booked_as});
-        }
+    }
+    if (line != NULL && a->kind == SHARE_ELSEWHERE) {
+        line->booked_in = a->booked_in;
+    } else if (line != NULL) {
+        shares_add(m, line, share);
     }
 }
 
 static void index_ledger(struct match *m)
 {
     match_index_orders(m->orders, m->order_count, &m->by_id, &m->by_batch);
+    batches_index(m);
     match_payer_index(m);
     for (size_t i = 0; i < m->used_name_count; i++) {
         map_put(&m->used, match_line_name(m->used_names[i]), m);
@@ -113,18 +114,25 @@ static void index_ledger(struct match *m)
     }
     add_bookings(m);
     match_finish_stand_ins(m);
-    add_asides(m);
+    for (size_t i = 0; i < m->aside_count; i++) {
+        add_aside(m, &m->asides[i]);
+    }
 }
 
 /* ---- assigning ---- */
 
-static void take_words(struct match *m)
+/* Takes either the unused words that make a return, or the others. Returns whether there were any. */
+static bool take_words(struct match *m, bool of_returns)
 {
-    for (size_t i = 0; i < m->word_count && m->failure == NULL; i++) {
-        if (!m->words[i].is_used) {
-            match_take_word(m, &m->words[i]);
+    bool has_any = false;
+    for (size_t i = 0; i < m->word_count; i++) {
+        struct match_word *w = &m->words[i];
+        if (!w->is_used && m->failure == NULL) {
+            match_take_word(m, w, of_returns);
+            has_any |= w->is_used;
         }
     }
+    return has_any;
 }
 
 static const char *why_keys_do_not_apply(const struct match_item *item)
@@ -132,6 +140,9 @@ static const char *why_keys_do_not_apply(const struct match_item *item)
     const struct bank_line *line = item->line;
     if (item->is_undecided) {
         return "it was undone, and waits for your decision";
+    }
+    if (line->is_reserved) {
+        return "a decision on it could not be carried out";
     }
     if (line->day < line->account->floor) {
         return "it lies before the retention floor; an assignment books it on the floor's day";
@@ -144,9 +155,11 @@ static const char *why_keys_do_not_apply(const struct match_item *item)
 static void take_keys(struct match *m)
 {
     m->item_count = 0;
+    match_forget_credits(m);
+    match_index_unlinked(m);
     for (size_t i = 0; i < m->account_count; i++) {
         for (size_t k = 0; k < m->accounts[i]->lines.count; k++) {
-            shares_find_items(m, m->accounts[i]->lines.at[k]);
+            shares_find_items(m, m->accounts[i]->lines.at[k], 0);
         }
     }
     for (int round = 0; round < 2; round++) {
@@ -155,8 +168,7 @@ static void take_keys(struct match *m)
             const char *why = why_keys_do_not_apply(item);
             if (why != NULL) {
                 item->why = why;
-            } else if (!item->is_assigned && (round > 0 || !return_is_claimed(item->payment))) {
-                item->named_count = 0;
+            } else if (!item->is_assigned && (round > 0 || !match_may_be_return(m, item))) {
                 match_by_keys(m, item);
             }
         }
@@ -171,19 +183,15 @@ static void find_waiting(struct match *m)
             m->waiting[m->waiting_count++] = m->items[i];
         }
     }
+    for (const struct batch *b = m->batches; b < m->batches + m->batch_count; b++) {
+        if (b->credit != NULL && !b->credit->is_assigned) {
+            match_describe_credit(m, b);
+        }
+    }
     match_likely_mark(m);
     for (size_t i = 0; i < m->waiting_count; i++) {
         match_describe(m, m->waiting[i]);
     }
-}
-
-static size_t count_unused_words(const struct match *m)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < m->word_count; i++) {
-        count += !m->words[i].is_used;
-    }
-    return count;
 }
 
 void match_run(struct match *m)
@@ -200,10 +208,12 @@ void match_run(struct match *m)
         match_name_lines(m, m->accounts[i]);
     }
     m->conversion_count = m->step_count - m->strike_count;
-    take_words(m);
+    (void)take_words(m, false);
     take_keys(m);
-    if (count_unused_words(m) > 0) { /* the keys may have made their items, such as a fee */
-        take_words(m);
+    if (take_words(m, true)) { /* what they return may have been booked by its keys */
+        take_keys(m);
+    }
+    if (take_words(m, false)) { /* the keys may have made their items, such as a fee */
         take_keys(m);
     }
     find_waiting(m);
@@ -211,12 +221,15 @@ void match_run(struct match *m)
 
 void match_done(struct match *m)
 {
-    struct map *const maps[] = {
-        &m->by_id, &m->by_batch,   &m->by_who,  &m->by_holder, &m->by_name,           &m->by_ref,
-        &m->used,  &m->by_account, &m->credits, &m->credited,  &m->lineless_by_amount};
+    struct map *const maps[] = {&m->by_id,      &m->by_batch,          &m->by_who,
+                                &m->by_holder,  &m->by_account,        &m->by_ref,
+                                &m->by_payer,   &m->by_name,           &m->used,
+                                &m->ref_counts, &m->by_shared_account, &m->unlinked,
+                                &m->credits,    &m->cancelled,         &m->credited};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }
+    batches_done(m);
     match_payer_done(m);
     free(m->steps);
     free((void *)m->waiting);

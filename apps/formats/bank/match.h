@@ -40,7 +40,7 @@ struct match_aside {
     enum share_kind kind;
     int64_t cents;
     int32_t day;
-    const char *booked_as; /* ENTERED: the name of those bookings */
+    const char *booked_as; /* ENTERED: the name of those bookings; REJECTED: the order's id */
     const char *booked_in; /* ELSEWHERE: the contract */
 };
 
@@ -52,9 +52,9 @@ struct match_item {
     uint32_t part; /* 0: of the whole line */
     bool is_rest;
     bool is_assigned;
-    bool is_undecided;  /* a person has undone it */
-    bool is_decided;    /* by a word of this import */
-    uint32_t ref_count; /* private */
+    bool is_undecided; /* a person has undone it */
+    bool is_decided;   /* by a word of this import */
+    bool is_fee;       /* private: it is the rest of a return */
 
     /* While it waits. */
     const char *why;
@@ -164,7 +164,10 @@ struct match {
     struct arena arena;
     struct map by_id, by_batch, by_who, by_holder; /* orders */
     struct map by_account;                         /* holders, by IBAN and mandate */
-    struct map by_name, by_ref, used, lineless_by_amount, credits, credited;
+    struct map by_ref, by_payer;                   /* bookings */
+    struct map by_name, used, ref_counts, by_shared_account, unlinked, credits, cancelled, credited;
+    struct batch *batches, **batch_of; /* by due day; for each order */
+    size_t batch_count;
     struct match_item **items; /* owned */
     size_t item_count;
     bool knows_accounts;

@@ -8,7 +8,7 @@
 #include "base/scoped.h"
 #include "rules/model/civil.h"
 
-enum { STEM_SIZE = 48, STEM_CHARS_MAX = 23 };
+enum { STEM_SIZE = 48, STEM_CHARS_MAX = 23, KEY_SIZE = 200 };
 
 /* ---- stand-ins ---- */
 
@@ -42,14 +42,6 @@ struct stand_in {
     struct stand_in *next;
 };
 
-static void index_stand_in(struct match *m, struct map *index, struct bytes key,
-                           struct bank_line *line)
-{
-    struct stand_in *one = arena_new(&m->arena, 1, sizeof *one);
-    one->line = line;
-    one->next = map_put(index, key, one);
-}
-
 void match_finish_stand_ins(struct match *m)
 {
     for (const struct match_aside *a = m->skips; a < m->skips + m->skip_count; a++) {
@@ -68,7 +60,6 @@ void match_finish_stand_ins(struct match *m)
             line->cents += s->cents;
         }
         line->rest = line->shares == NULL ? line->cents : 0;
-        index_stand_in(m, &m->lineless_by_amount, bytes_of(&line->cents, sizeof line->cents), line);
     }
 }
 
@@ -138,6 +129,7 @@ static void adopt(struct match *m, struct bank_line *line, struct bank_line *sta
     for (struct share *s = stand_in->shares; s != NULL; s = next) {
         next = s->next;
         if (s->kind == SHARE_BOOKED) {
+            s->line = line;
             s->next = line->shares;
             line->shares = s;
         } else if (line->rest != 0) {
@@ -284,14 +276,15 @@ void match_name_lines(struct match *m, struct line_account *account)
 
 /* ---- possible duplicates ---- */
 
-static bool has_booking_of(const struct bank_line *stand_in, const char *who)
+/* What a booking without a line is found by, apart from its day and amount. */
+enum likeness { BY_PAYER, BY_IMPORT, BY_NAME_ELSEWHERE, BY_ACCOUNT_ELSEWHERE };
+
+static struct bytes key_of(enum likeness by, int32_t day, int64_t cents, struct bytes name,
+                           char ret[KEY_SIZE])
 {
-    for (const struct share *s = stand_in->shares; s != NULL; s = s->next) {
-        if (s->kind == SHARE_BOOKED && who != NULL && strcmp(s->booked->booking.who, who) == 0) {
-            return true;
-        }
-    }
-    return false;
+    (void)snprintf(ret, KEY_SIZE, "%d %d %lld %.*s", (int)by, day, (long long)cents,
+                   BYTES_ARG(name));
+    return bytes_text(ret);
 }
 
 /* A person may have given an imported line to anybody, or skipped it. */
@@ -301,42 +294,83 @@ static bool was_imported(const struct bank_line *stand_in)
            (stand_in->shares != NULL && stand_in->shares->kind != SHARE_BOOKED);
 }
 
-const struct bank_line *match_find_entered(struct match *m, const struct match_item *item,
+static void index_stand_in(struct match *m, struct bank_line *line)
+{
+    char key[KEY_SIZE];
+    if (was_imported(line)) {
+        map_put(&m->unlinked, key_of(BY_IMPORT, line->day, line->cents, bytes_text(""), key), line);
+    }
+    for (const struct share *s = line->shares; s != NULL; s = s->next) {
+        if (s->kind == SHARE_BOOKED) {
+            const struct bytes who = bytes_text(s->booked->booking.who);
+            map_put(&m->unlinked, key_of(BY_PAYER, line->day, line->cents, who, key), line);
+        }
+    }
+}
+
+static void index_elsewhere(struct match *m, const struct match_booking *k)
+{
+    char key[KEY_SIZE];
+    void *value = (void *)(uintptr_t)k;
+    const struct bytes name = match_line_name(k->ref);
+    map_put(&m->unlinked, key_of(BY_NAME_ELSEWHERE, k->day, k->cents, name, key), value);
+    if (generated_part(k->ref).size > 0) {
+        map_put(&m->unlinked,
+                key_of(BY_NAME_ELSEWHERE, k->day, k->cents, generated_part(k->ref), key), value);
+    }
+    if (k->account == MATCH_THIS_ACCOUNT && map_get(&m->by_name, name) == NULL) {
+        map_put(&m->unlinked, key_of(BY_ACCOUNT_ELSEWHERE, k->day, k->cents, bytes_text(""), key),
+                value);
+    }
+}
+
+void match_index_unlinked(struct match *m)
+{
+    map_done(&m->unlinked);
+    for (size_t i = 0; i < m->lineless.count; i++) {
+        if (is_free(m->lineless.at[i])) {
+            index_stand_in(m, m->lineless.at[i]);
+        }
+    }
+    for (size_t i = 0; i < m->elsewhere_count; i++) {
+        const struct match_booking *k = &m->elsewhere[i];
+        if (!k->is_void && k->account != MATCH_OTHER_ACCOUNT && k->day >= m->lines_since) {
+            index_elsewhere(m, k);
+        }
+    }
+}
+
+static const void *find_like(const struct match *m, const struct match_item *item, enum likeness by,
+                             int32_t days_later, struct bytes name)
+{
+    char key[KEY_SIZE];
+    return m->unlinked.count == 0 ? NULL
+                                  : map_get(&m->unlinked, key_of(by, item->line->day + days_later,
+                                                                 item->cents, name, key));
+}
+
+const struct bank_line *match_find_entered(const struct match *m, const struct match_item *item,
                                            const char *who)
 {
-    const struct bank_line *same_day = NULL;
-    const struct stand_in *one =
-        map_get(&m->lineless_by_amount, bytes_of(&item->cents, sizeof item->cents));
-    for (; one != NULL; one = one->next) {
-        const int32_t days = abs(one->line->day - item->line->day);
-        if (days > LINE_WEEK || !is_free(one->line)) {
-            continue;
-        }
-        if (has_booking_of(one->line, who)) {
-            return one->line;
-        }
-        same_day = days == 0 && was_imported(one->line) ? one->line : same_day;
+    const struct bank_line *found = NULL;
+    for (int32_t days = 0; days <= LINE_WEEK && who != NULL && found == NULL; days++) {
+        found = find_like(m, item, BY_PAYER, days, bytes_text(who));
+        found = found != NULL ? found : find_like(m, item, BY_PAYER, -days, bytes_text(who));
     }
-    return same_day;
+    return found != NULL ? found : find_like(m, item, BY_IMPORT, 0, bytes_text(""));
 }
 
 const struct match_booking *match_find_elsewhere(const struct match *m,
                                                  const struct match_item *item)
 {
     char stem[STEM_SIZE];
-    const struct bank_line *line = item->line;
-    for (const struct match_booking *k = m->elsewhere; k < m->elsewhere + m->elsewhere_count; k++) {
-        if (k->day != line->day || k->cents != item->cents || k->is_void ||
-            k->account == MATCH_OTHER_ACCOUNT) {
-            continue;
-        }
-        const bool has_name =
-            bytes_equal(match_line_name(k->ref), bytes_text(line->name)) ||
-            bytes_equal(generated_part(k->ref), generated_part_of_row(line, stem));
-        const bool is_of_other_line = !has_name && map_get(&m->by_name, match_line_name(k->ref));
-        if (has_name || (k->account == MATCH_THIS_ACCOUNT && !is_of_other_line)) {
-            return k;
-        }
+    if (m->elsewhere_count == 0) {
+        return NULL;
     }
-    return NULL;
+    const struct match_booking *found =
+        find_like(m, item, BY_NAME_ELSEWHERE, 0, bytes_text(item->line->name));
+    if (found == NULL) {
+        found = find_like(m, item, BY_NAME_ELSEWHERE, 0, generated_part_of_row(item->line, stem));
+    }
+    return found != NULL ? found : find_like(m, item, BY_ACCOUNT_ELSEWHERE, 0, bytes_text(""));
 }

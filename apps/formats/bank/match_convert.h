@@ -17,8 +17,11 @@ void match_finish_stand_ins(struct match *m);
 /* Names the account's new lines, and adds the steps that set their earlier skips aside. */
 void match_name_lines(struct match *m, struct line_account *account);
 
+/* Prepares the two functions below, and must be called again when words have been taken. */
+void match_index_unlinked(struct match *m);
+
 /* The stand-in that the item may repeat if it is money of `who`, or NULL. */
-const struct bank_line *match_find_entered(struct match *m, const struct match_item *item,
+const struct bank_line *match_find_entered(const struct match *m, const struct match_item *item,
                                            const char *who);
 
 /* The same among the bookings of contracts outside this import. */

@@ -9,9 +9,39 @@
 #include "apps/formats/bank/match_returns.h"
 #include "apps/formats/bank/returns.h"
 
+static const char WITHOUT_DETAILS[] =
+    "this directory has no details of it; import its statement again to see them";
+
 static bool has_direction_of(const struct match_item *item, const struct match_order *o)
 {
     return (o->cents > 0) == (item->cents > 0);
+}
+
+/* ---- ids ---- */
+
+/* A payer may quote her direct debit in a transfer of her own, which is further money. */
+static struct match_order *find_quoted(const struct map *in, const char *id,
+                                       const struct match_item *item)
+{
+    const struct camt_payment *p = item->payment;
+    const bool is_transfer = item->cents > 0 && p->iban[0] != '\0' && p->mandate[0] == '\0' &&
+                             !p->ordered && !p->untyped;
+    struct match_order *o = match_find_named(in, id, p->text);
+    return o != NULL && is_transfer && o->cents > 0 ? match_find_id(in, bytes_text(id)) : o;
+}
+
+/* An id is a place in a batch, which moves when retention deletes others of its orders. */
+static struct match_order *named_order(const struct match *m, const struct match_item *item)
+{
+    struct match_order *o = find_quoted(&m->by_id, item->payment->end_to_end, item);
+    return o != NULL && o->due >= item->line->account->floor ? o : NULL;
+}
+
+static struct batch *named_batch(const struct match *m, const struct match_item *item)
+{
+    const struct camt_payment *p = item->payment;
+    const struct match_order *o = find_quoted(&m->by_batch, p->batch, item);
+    return batches_of(m, o != NULL ? o : match_find_id(&m->by_batch, bytes_text(p->message)));
 }
 
 /* ---- payments ---- */
@@ -104,16 +134,17 @@ static void take_order(struct match *m, struct match_item *item, struct match_or
     }
 }
 
-static void take_named_batch(struct match *m, struct match_item *item, struct match_order *batch)
+static void take_named_batch(struct match *m, struct match_item *item, struct batch *b)
 {
-    if (!has_direction_of(item, batch)) {
-        item->why = arena_printf(&m->arena, "it may return the whole batch %s", batch->batch);
-        item->suggestion = batch->batch;
-    } else if (!match_take_batch(m, item, batch, true) && !match_wait_if_entered(m, item, NULL)) {
+    const char *name = b->first->batch;
+    if (!has_direction_of(item, b->first)) {
+        item->why = arena_printf(&m->arena, "it may return the whole batch %s", name);
+        item->suggestion = name;
+    } else if (!match_take_batch(m, item, b, true) && !match_wait_if_entered(m, item, NULL)) {
         item->why = arena_printf(&m->arena,
                                  "it names the batch %s, whose open orders have another total; "
                                  "import the bank's status report, or withdraw what it has refused",
-                                 batch->batch);
+                                 name);
     }
 }
 
@@ -133,9 +164,14 @@ static struct candidates find_candidates(struct match *m, const struct match_ite
             c.open = c.open == NULL ? o : c.open;
             c.open_count++;
         } else if (o->cents == item->cents && match_is_rejected(o) &&
-                   match_is_near_due(o, item->line->day)) {
+                   match_is_near_due(o, item->line->day) && !shares_is_cancelled(m, o)) {
             c.rejected = o;
         }
+    }
+    /* An open order may be the replacement of the rejected one. */
+    if (c.open_count == 1 && c.rejected != NULL &&
+        abs(c.rejected->due - item->line->day) < abs(c.open->due - item->line->day)) {
+        return (struct candidates){.rejected = c.rejected};
     }
     return c;
 }
@@ -168,16 +204,10 @@ static bool take_by_account(struct match *m, struct match_item *item)
     return true;
 }
 
-static struct match_order *named_batch(const struct match *m, const struct camt_payment *p)
-{
-    struct match_order *batch = match_find_named(&m->by_batch, p->batch, p->text);
-    return batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
-}
-
 static bool take_batch(struct match *m, struct match_item *item)
 {
     const struct camt_payment *p = item->payment;
-    struct match_order *batch = named_batch(m, p);
+    struct batch *batch = named_batch(m, item);
     if (batch != NULL) {
         take_named_batch(m, item, batch);
         return true;
@@ -193,17 +223,29 @@ static const struct order_link *orders_named_by(struct match *m, const struct ca
     return who != NULL ? shares_orders_of(m, who) : orders;
 }
 
+static bool is_shown_as_return(struct match *m, const struct match_item *item)
+{
+    const struct camt_payment *p = item->payment;
+    return return_is_claimed(p) || (item->cents < 0 && shares_holders_of(m, p->mandate) != NULL);
+}
+
+bool match_may_be_return(struct match *m, const struct match_item *item)
+{
+    const struct match_order *o = named_order(m, item);
+    return is_shown_as_return(m, item) || (o != NULL && !has_direction_of(item, o));
+}
+
 static bool take_return(struct match *m, struct match_item *item)
 {
     const struct camt_payment *p = item->payment;
-    if (!return_is_claimed(p) && (item->cents > 0 || shares_holders_of(m, p->mandate) == NULL)) {
+    if (!is_shown_as_return(m, item)) {
         return false;
     }
     struct match_order *o = match_find_returned(m, item, orders_named_by(m, p));
     if (o != NULL) {
         match_take_return(m, item, o);
-    } else if (item->suggestion == NULL && named_batch(m, p) != NULL) {
-        take_named_batch(m, item, named_batch(m, p));
+    } else if (item->suggestion == NULL && named_batch(m, item) != NULL) {
+        take_named_batch(m, item, named_batch(m, item));
     } else {
         (void)match_wait_if_entered(m, item, NULL);
     }
@@ -212,40 +254,41 @@ static bool take_return(struct match *m, struct match_item *item)
 
 /* ---- items ---- */
 
-static bool is_rest_of_return(const struct match_item *item)
+/* The batch as which a person has booked the rest of the item's line or payment, or NULL. */
+static struct batch *find_booked_batch(const struct match *m, const struct match_item *item)
 {
     for (const struct share *s = item->line->shares; s != NULL; s = s->next) {
-        const struct share_place place = share_place_of(s->ref);
-        const bool is_return = s->kind == SHARE_BOOKED
-                                   ? s->booked->booking.undone && s->booked->order == NULL
-                                   : s->kind == SHARE_REJECTED;
-        if (is_return && place.part == item->part && !place.is_rest) {
-            return true;
+        if (share_order(s) != NULL &&
+            share_is_within(s->ref, (struct share_place){item->part, false})) {
+            return batches_of(m, share_order(s));
         }
     }
-    return false;
+    return NULL;
 }
 
 static void take_rest(struct match *m, struct match_item *item)
 {
-    struct match_order *batch = named_batch(m, item->payment);
-    if (item->cents < 0 && is_rest_of_return(item) &&
-        (batch == NULL || !has_direction_of(item, batch) || return_is_claimed(item->payment))) {
+    if (item->is_fee) {
         match_take_fee(m, item);
-    } else if (!take_batch(m, item)) {
-        item->why = "it is what remains of a line that is assigned in part";
+        return;
+    }
+    struct batch *booked = named_batch(m, item) == NULL ? find_booked_batch(m, item) : NULL;
+    if ((booked == NULL || !match_await_take_backs(m, item, booked)) && !take_batch(m, item)) {
+        item->why = item->payment->cents == 0
+                        ? WITHOUT_DETAILS
+                        : "it is what remains of a line that is assigned in part";
     }
 }
 
 void match_by_keys(struct match *m, struct match_item *item)
 {
     const struct camt_payment *p = item->payment;
-    struct match_order *o = match_find_named(&m->by_id, p->end_to_end, p->text);
+    struct match_order *o = named_order(m, item);
     item->suggestion = NULL;
-    if (p->cents == 0) {
-        item->why = "this directory has no details of it; import its statement again to see them";
-    } else if (item->is_rest) {
+    if (item->is_rest) {
         take_rest(m, item);
+    } else if (p->cents == 0) {
+        item->why = WITHOUT_DETAILS;
     } else if (p->fee && !p->returned) {
         match_take_fee(m, item);
     } else if (o != NULL) {
@@ -263,7 +306,8 @@ void match_by_keys(struct match *m, struct match_item *item)
 
 /* ---- what waits ---- */
 
-void match_name(struct match *m, struct match_item *item, const char *who)
+/* `who` is a party or bill, without its contract. */
+static void add_named(struct match *m, struct match_item *item, const char *who)
 {
     if (item->named_count > 0 && strcmp(item->named[item->named_count - 1], who) == 0) {
         return;
@@ -285,8 +329,8 @@ static const char *suggest_by_amount(struct match *m, const struct match_item *i
     const struct camt_payment *p = item->payment;
     const struct match_order *found = NULL;
     if (!return_is_claimed(p)) {
-        found = p->iban[0] == '\0' ? match_find_batch(m, item) : NULL;
-        return found != NULL ? found->batch : NULL;
+        const struct batch *batch = p->iban[0] == '\0' ? match_find_batch(m, item) : NULL;
+        return batch != NULL ? batch->first->batch : NULL;
     }
     for (const struct order_link *l = orders_named_by(m, p); l != NULL; l = l->next) {
         const struct booked *b = shares_booking_of(m, l->order);
@@ -299,25 +343,34 @@ static const char *suggest_by_amount(struct match *m, const struct match_item *i
     return found != NULL ? found->id : NULL;
 }
 
+void match_describe_credit(struct match *m, const struct batch *b)
+{
+    for (const struct match_order *o = b->first; o < b->end; o++) {
+        if (match_is_rejected(o) && !shares_is_cancelled(m, o)) {
+            add_named(m, b->credit, o->holder);
+        }
+    }
+}
+
 void match_describe(struct match *m, struct match_item *item)
 {
     const struct camt_payment *p = item->payment;
     if (item->is_rest || (p->fee && !p->returned)) {
         return;
     }
-    const struct match_order *o = match_find_named(&m->by_id, p->end_to_end, p->text);
+    const struct match_order *o = named_order(m, item);
     const char *by_text = match_payer_by_text(m, p).who;
     const char *const keys[] = {p->mandate, p->iban};
     if (o != NULL) {
-        match_name(m, item, o->holder);
+        add_named(m, item, o->holder);
     }
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         for (const struct holder_link *h = shares_holders_of(m, keys[i]); h != NULL; h = h->next) {
-            match_name(m, item, h->party);
+            add_named(m, item, h->party);
         }
     }
     if (by_text != NULL) {
-        match_name(m, item, match_bare(m, by_text));
+        add_named(m, item, match_bare(m, by_text));
     }
     if (item->suggestion == NULL && o == NULL && !item->is_undecided) {
         item->suggestion = suggest_by_amount(m, item);

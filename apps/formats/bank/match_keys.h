@@ -3,19 +3,22 @@
 #ifndef APPS_FORMATS_BANK_MATCH_KEYS_H
 #define APPS_FORMATS_BANK_MATCH_KEYS_H
 
-#include "apps/formats/bank/match.h"
+#include "apps/formats/bank/batches.h"
 
 /* Otherwise it gives the item a `why`, and perhaps a suggestion. */
 void match_by_keys(struct match *m, struct match_item *item);
+
+/* Whether its keys may make it a return, so that other items should come first. */
+bool match_may_be_return(struct match *m, const struct match_item *item);
 
 /* If the item may repeat a booking that has no line, says so in it and returns true. */
 bool match_wait_if_entered(struct match *m, struct match_item *item, const char *who);
 void match_book_unless_entered(struct match *m, struct match_item *item, const char *who);
 
-/* Adds a party or bill, without its contract, to those that a waiting item names. */
-void match_name(struct match *m, struct match_item *item, const char *who);
-
-/* Adds all that its keys name, and a suggestion if it has none. */
+/* Gives a waiting item all whom its keys name, and a suggestion if it has none. */
 void match_describe(struct match *m, struct match_item *item);
+
+/* Lets the batch's waiting credit name all whose take-back is still to come. */
+void match_describe_credit(struct match *m, const struct batch *b);
 
 #endif

@@ -23,6 +23,7 @@ static void settle_with_fee(struct match *m, struct match_item *item, int64_t re
 {
     struct match_item *fee = shares_settle(m, item, returned);
     if (fee != NULL) {
+        fee->is_fee = true;
         match_take_fee(m, fee);
     }
 }
@@ -43,12 +44,14 @@ static bool is_interchangeable(const struct match *m, const struct match_order *
 }
 
 /* An earlier return without an id may have taken this order's place. */
-static struct booked *find_equal_booking(struct match *m, const struct match_order *o)
+static struct booked *find_equal_booking(struct match *m, const struct match_item *item,
+                                         const struct match_order *o)
 {
     struct booked *found = NULL;
     for (const struct order_link *l = shares_orders_of(m, o->who); l != NULL; l = l->next) {
         struct booked *b = l->order->cents == o->cents ? standing_booking(m, l->order) : NULL;
-        if (b != NULL && l->order->due <= o->due && is_interchangeable(m, o)) {
+        if (b != NULL && b->booking.day <= item->line->day && is_interchangeable(m, o) &&
+            (found == NULL || b->booking.day >= found->booking.day)) {
             found = b;
         }
     }
@@ -59,14 +62,10 @@ static struct booked *find_equal_booking(struct match *m, const struct match_ord
 static struct booked *find_own_payment(const struct match *m, const struct match_order *o)
 {
     struct booked *found = NULL;
-    struct bytes key;
-    void *value = NULL;
-    for (size_t at = 0; map_next(&m->by_ref, &at, &key, &value);) {
-        struct booked *b = value;
+    for (struct booked *b = shares_bookings_of(m, o->who); b != NULL; b = b->earlier) {
         const struct match_booking *k = &b->booking;
         const int32_t days = abs(k->day - o->due);
         if (k->cents == o->cents && !k->undone && b->order == NULL && days < LINE_WEEK &&
-            strcmp(k->who, o->who) == 0 &&
             (found == NULL || days < abs(found->booking.day - o->due))) {
             found = b;
         }
@@ -74,13 +73,14 @@ static struct booked *find_own_payment(const struct match *m, const struct match
     return found;
 }
 
-static struct booked *find_booking(struct match *m, const struct match_order *o)
+static struct booked *find_booking(struct match *m, const struct match_item *item,
+                                   const struct match_order *o)
 {
     if (o->state == MATCH_WITHDRAWN) {
         return find_own_payment(m, o);
     }
     struct booked *b = standing_booking(m, o);
-    return b != NULL || o->state == MATCH_OPEN ? b : find_equal_booking(m, o);
+    return b != NULL || o->state == MATCH_OPEN ? b : find_equal_booking(m, item, o);
 }
 
 /* ---- returns ---- */
@@ -119,9 +119,9 @@ void match_take_return(struct match *m, struct match_item *item, struct match_or
         settle_with_fee(m, item, -o->cents);
         return;
     }
-    struct booked *b = find_booking(m, o);
+    struct booked *b = find_booking(m, item, o);
     if (b == NULL) {
-        const char *state = o->state == MATCH_BOOKED
+        const char *state = o->state == MATCH_BOOKED || shares_is_cancelled(m, o)
                                 ? "is returned already"
                                 : "no statement has shown yet; import the one that has it, too";
         item->why = arena_printf(&m->arena, "it returns the order %s of %s, which %s", o->id,
@@ -150,8 +150,9 @@ static bool awaits_take_back(struct match *m, const struct match_item *item,
 {
     const char *code = return_code_of(item->payment);
     return o->rejection != NULL && (code == NULL || strcmp(code, o->rejection) == 0) &&
-           (match_is_rejected(o) ? match_is_near_due(o, item->line->day)
-                                 : standing_booking(m, o) != NULL);
+           (match_is_rejected(o)
+                ? match_is_near_due(o, item->line->day) && !shares_is_cancelled(m, o)
+                : standing_booking(m, o) != NULL);
 }
 
 static bool may_be_returned(struct match *m, const struct match_item *item,
@@ -170,6 +171,13 @@ static bool is_rival(const struct match *m, const struct match_order *a,
                      const struct match_order *b)
 {
     return a->cents != b->cents || strcmp(a->who, b->who) != 0 || !is_interchangeable(m, a);
+}
+
+bool match_returns_in_place_of(const struct match *m, const struct match_order *own,
+                               const struct match_order *named)
+{
+    return named->state == MATCH_BOOKED && standing_booking(m, named) == NULL &&
+           !is_rival(m, own, named);
 }
 
 struct match_order *match_find_returned(struct match *m, struct match_item *item,
@@ -202,23 +210,22 @@ struct match_order *match_find_returned(struct match *m, struct match_item *item
     return rival == NULL ? found : NULL;
 }
 
-void match_return_batch(struct match *m, struct match_item *item, struct match_order *batch)
+void match_return_batch(struct match *m, struct match_item *item, const struct batch *batch)
 {
-    const struct match_order *end = match_batch_end(m, batch);
     const char *code = return_code_of(item->payment);
     int64_t cents = 0;
-    for (const struct match_order *o = batch; o < end; o++) {
+    for (const struct match_order *o = batch->first; o < batch->end; o++) {
         cents -= standing_booking(m, o) != NULL ? o->cents : 0;
     }
     if (cents == 0 || item->cents > cents) {
         item->why = arena_printf(&m->arena, "it does not return all that is booked of the batch %s",
-                                 batch->batch);
+                                 batch->first->batch);
         return;
     }
-    if (end - batch > 1 && (code == NULL || sepa_final_return(code) != NULL)) {
+    if (batch->end - batch->first > 1 && (code == NULL || sepa_final_return(code) != NULL)) {
         code = STATUS_UNSPECIFIED_REASON; /* it is about the office's own account */
     }
-    for (const struct match_order *o = batch; o < end; o++) {
+    for (const struct match_order *o = batch->first; o < batch->end; o++) {
         struct booked *b = standing_booking(m, o);
         if (b != NULL) {
             shares_return(m, shares_item_of_order(m, item, o), b, code);

@@ -3,12 +3,23 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/match_batch.h"
+#include "apps/formats/bank/match_recall.h"
 #include "apps/formats/bank/match_returns.h"
 #include "apps/formats/bank/returns.h"
 
 static struct share_place place_of(const struct match_item *item)
 {
     return (struct share_place){item->part, item->is_rest};
+}
+
+static bool is_return_of(const struct match_item *item, const struct match_order *o)
+{
+    return (o->cents > 0) != (item->cents > 0);
+}
+
+static struct batch *batch_named(const struct match *m, const char *name)
+{
+    return name == NULL ? NULL : batches_of(m, map_get(&m->by_batch, bytes_text(name)));
 }
 
 /* ---- the item of a word ---- */
@@ -31,7 +42,7 @@ static struct standing standing_of(struct match *m, struct bank_line *line,
             found.count++;
         }
     }
-    shares_find_items(m, line);
+    shares_find_items(m, line, place.part);
     for (; m->item_count > first; m->item_count--) {
         const struct match_item *item = m->items[m->item_count - 1];
         if (share_is_within(item->name, place)) {
@@ -44,8 +55,7 @@ static struct standing standing_of(struct match *m, struct bank_line *line,
 
 static bool sees_all_shares(struct match *m, struct bank_line *line)
 {
-    const struct standing all = standing_of(m, line, (struct share_place){0});
-    if (all.cents + line->rest == line->cents) {
+    if (shares_are_complete(line)) {
         return true;
     }
     m->failure = line->booked_in != NULL
@@ -69,12 +79,6 @@ void match_strike(struct match *m, struct bank_line *line)
 
 /* ---- whether a word changes anything ---- */
 
-static const struct match_order *order_of(const struct share *s)
-{
-    const struct booked *b = s->booked;
-    return b == NULL ? NULL : b->return_of != NULL ? b->return_of->order : b->order;
-}
-
 static bool is_in_split(const struct share *s, const struct match_word *w)
 {
     for (size_t i = 0; i < w->share_count && s->kind == SHARE_BOOKED; i++) {
@@ -89,16 +93,21 @@ static bool is_in_split(const struct share *s, const struct match_word *w)
 /* An order that was not open is booked as its party's own payment. */
 static bool is_of_named_order(struct match *m, const struct share *s, const char *name)
 {
-    const struct match_order *own = order_of(s);
+    const struct match_order *own = share_order(s);
     const struct match_order *named = map_get(&m->by_id, bytes_text(name));
     if (own != NULL) {
-        return own == named || strcmp(own->batch, name) == 0;
+        return own == named || strcmp(own->batch, name) == 0 ||
+               (named != NULL && s->cents != own->cents &&
+                match_returns_in_place_of(m, own, named));
     }
-    const bool is_former = named == NULL ? map_get(&m->by_batch, bytes_text(name)) != NULL &&
-                                               share_place_of(s->ref).part > 0
-                                         : named->state != MATCH_OPEN && named->cents == s->cents &&
-                                               strcmp(named->who, s->booked->booking.who) == 0;
-    return is_former && !s->booked->booking.undone;
+    if (named != NULL) {
+        const struct booked *b = s->booked->return_of != NULL ? s->booked->return_of : s->booked;
+        return named->state != MATCH_OPEN && named->cents == b->booking.cents &&
+               strcmp(named->who, b->booking.who) == 0;
+    }
+    const struct batch *batch = batch_named(m, name);
+    return batch != NULL && batch->open_cents == 0 && s->booked->return_of == NULL &&
+           (share_place_of(s->ref).part > 0 || s->line->details.is_itemized);
 }
 
 static bool agrees(struct match *m, const struct share *s, const struct match_word *w)
@@ -112,19 +121,24 @@ static bool agrees(struct match *m, const struct share *s, const struct match_wo
     if (w->to == NULL) {
         return s->kind == SHARE_UNRELATED;
     }
+    if (s->rejected != NULL) {
+        return strcmp(s->rejected->who, w->to) == 0 ? s->cents != s->rejected->cents
+                                                    : is_of_named_order(m, s, w->to);
+    }
     if (s->kind != SHARE_BOOKED) {
         return s->kind == SHARE_ENTERED && strcmp(s->booked_as, w->to) == 0;
     }
     return strcmp(s->booked->booking.who, w->to) == 0 || is_of_named_order(m, s, w->to);
 }
 
-/* Command lines are repeated. The fee in a return is no part of the decision on it. */
+/* Command lines are repeated. The fee in a return is no part of the decision on it, and neither is
+ * the share of rejected orders in a batch. */
 static bool is_carried_out(struct match *m, const struct match_item *item,
                            const struct match_word *w, struct standing now)
 {
-    const bool names_order = w->to != NULL && (map_get(&m->by_id, bytes_text(w->to)) != NULL ||
-                                               map_get(&m->by_batch, bytes_text(w->to)) != NULL);
-    bool is_return = false;
+    const struct batch *batch = batch_named(m, w->to);
+    bool may_have_rest =
+        batch != NULL && batch->open_cents == 0 && !is_return_of(item, batch->first);
     bool has_others = now.waiting_count > 0 && !w->undo;
     size_t count = 0;
     for (const struct share *s = item->line->shares; s != NULL; s = s->next) {
@@ -132,18 +146,20 @@ static bool is_carried_out(struct match *m, const struct match_item *item,
             continue;
         }
         if (agrees(m, s, w)) {
-            is_return |= s->booked != NULL && s->booked->return_of != NULL;
+            const struct match_order *o = share_order(s);
+            may_have_rest |= o != NULL ? s->cents != o->cents
+                                       : s->booked != NULL && s->booked->return_of != NULL;
             count++;
         } else if (share_place_of(s->ref).is_rest && !item->is_rest) {
             has_others = true;
-        } else if (s->kind != SHARE_REJECTED || !names_order) {
+        } else if (s->kind != SHARE_REJECTED || batch == NULL) {
             return false;
         }
     }
     if (w->share_count > 0) {
         return count == w->share_count && !has_others;
     }
-    return count > 0 && (!has_others || is_return);
+    return count > 0 && (!has_others || may_have_rest);
 }
 
 /* ---- new shares ---- */
@@ -171,7 +187,7 @@ static void take_split(struct match *m, struct match_item *item, const struct ma
 static void assign_to_order(struct match *m, struct match_item *item, struct match_order *o)
 {
     char amount[SEPA_AMOUNT_SIZE];
-    if ((o->cents > 0) != (item->cents > 0)) {
+    if (is_return_of(item, o)) {
         match_take_return(m, item, o);
     } else if (o->cents != item->cents) {
         item->why = arena_printf(&m->arena, "the order %s is for %s; name its party instead", o->id,
@@ -182,18 +198,17 @@ static void assign_to_order(struct match *m, struct match_item *item, struct mat
     }
 }
 
-/* The bank has executed the file a second time, with all that it executed the first time. */
-static bool repeat_batch(struct match *m, struct match_item *item, struct match_order *batch)
+/* The bank has executed orders that are not open, such as a file for the second time. */
+static bool repeat_batch(struct match *m, struct match_item *item, const struct batch *b)
 {
-    const struct match_order *end = match_batch_end(m, batch);
     int64_t booked = 0;
     int64_t all = 0;
-    for (const struct match_order *o = batch; o < end; o++) {
+    for (const struct match_order *o = b->first; o < b->end; o++) {
         booked += o->state == MATCH_BOOKED ? o->cents : 0;
         all += o->cents;
     }
     item->is_assigned = booked == item->cents || all == item->cents;
-    for (struct match_order *o = batch; o < end && item->is_assigned; o++) {
+    for (struct match_order *o = b->first; o < b->end && item->is_assigned; o++) {
         if (all == item->cents || o->state == MATCH_BOOKED) {
             shares_carry_out(m, shares_item_of_order(m, item, o), o);
         }
@@ -201,14 +216,14 @@ static bool repeat_batch(struct match *m, struct match_item *item, struct match_
     return item->is_assigned;
 }
 
-static void assign_to_batch(struct match *m, struct match_item *item, struct match_order *batch)
+static void assign_to_batch(struct match *m, struct match_item *item, struct batch *b)
 {
-    if ((batch->cents > 0) != (item->cents > 0)) {
-        match_return_batch(m, item, batch);
-    } else if (match_take_batch(m, item, batch, true)) {
-        item->is_assigned = true; /* also if all of it waits for a take-back */
-    } else if (!repeat_batch(m, item, batch)) {
-        item->why = arena_printf(&m->arena, "the batch %s has another total", batch->batch);
+    if (is_return_of(item, b->first)) {
+        match_return_batch(m, item, b);
+    } else if (match_take_batch(m, item, b, true) && (item->is_assigned || item->is_rest)) {
+        item->is_assigned = true; /* also if all of a rest waits for take-backs */
+    } else if (!repeat_batch(m, item, b)) {
+        item->why = arena_printf(&m->arena, "the batch %s has another total", b->first->batch);
     }
 }
 
@@ -269,7 +284,7 @@ static void link_to_bookings(struct match *m, struct match_item *item, struct ba
 static void assign(struct match *m, struct match_item *item, const struct match_word *w)
 {
     struct match_order *order = map_get(&m->by_id, bytes_text(w->to));
-    struct match_order *batch = map_get(&m->by_batch, bytes_text(w->to));
+    struct batch *batch = batch_named(m, w->to);
     struct bank_line *entered = map_get(&m->by_name, bytes_text(w->to));
     if (order != NULL) {
         assign_to_order(m, item, order);
@@ -316,25 +331,19 @@ static void mark_rebooked(struct match *m, size_t first, size_t booked_from)
     }
 }
 
-/* The reference of a share, such as NAME#r1, stands for its item. */
-void match_take_word(struct match *m, struct match_word *w)
+static bool makes_return(const struct match *m, const struct match_item *item,
+                         const struct match_word *w)
 {
-    struct bank_line *line = map_get(&m->by_name, match_line_name(w->ref));
-    const struct share_place place = share_place_of(w->ref);
-    if (line == NULL || line->is_struck || line->is_linked) {
-        return;
+    if (w->to == NULL || w->names_booking || item->is_rest) {
+        return false;
     }
-    const struct standing now = standing_of(m, line, place);
-    struct match_item *item = shares_new_item(m, line, place, now.cents + now.waiting_cents);
-    item->is_decided = true;
-    w->is_used = now.count + now.waiting_count > 0 || line->booked_in != NULL;
-    if (!w->is_used || is_carried_out(m, item, w, now)) {
-        return;
-    }
-    if ((now.count > 0 || now.waiting_count == 0 || line->booked_in != NULL) &&
-        !sees_all_shares(m, line)) {
-        return;
-    }
+    const struct match_order *o = map_get(&m->by_id, bytes_text(w->to));
+    o = o != NULL ? o : map_get(&m->by_batch, bytes_text(w->to));
+    return o != NULL ? is_return_of(item, o) : return_is_claimed(item->payment);
+}
+
+static void carry_out(struct match *m, struct match_item *item, const struct match_word *w)
+{
     const size_t first = m->step_count;
     const size_t first_item = m->item_count;
     shares_undo(m, item);
@@ -346,4 +355,31 @@ void match_take_word(struct match *m, struct match_word *w)
     }
     mark_rebooked(m, first, booked_from);
     shares_join(m, first);
+}
+
+/* The reference of a share, such as NAME#r1, stands for its item. */
+void match_take_word(struct match *m, struct match_word *w, bool of_returns)
+{
+    struct bank_line *line = map_get(&m->by_name, match_line_name(w->ref));
+    const struct share_place place = share_place_of(w->ref);
+    if (line == NULL || line->is_struck || line->is_linked ||
+        (line->booked_in != NULL && !sees_all_shares(m, line))) {
+        return;
+    }
+    const struct standing now = standing_of(m, line, place);
+    struct match_item *item = shares_new_item(m, line, place, now.cents + now.waiting_cents);
+    item->is_decided = true;
+    match_recall(m, item);
+    if (now.count + now.waiting_count == 0 || (line->is_reserved && place.is_rest)) {
+        return;
+    }
+    if (makes_return(m, item, w) != of_returns) {
+        line->is_reserved |= !of_returns;
+        return;
+    }
+    w->is_used = true;
+    line->is_reserved &= !of_returns;
+    if (!is_carried_out(m, item, w, now) && (now.count == 0 || sees_all_shares(m, line))) {
+        carry_out(m, item, w);
+    }
 }

@@ -5,8 +5,10 @@
 
 #include "apps/formats/bank/match.h"
 
-/* Sets the word's `is_used` if its item exists, and m->failure if it cannot be carried out. */
-void match_take_word(struct match *m, struct match_word *w);
+/* Sets the word's `is_used` if its item exists, and m->failure if it cannot be carried out. A word
+ * that makes a return is taken only with `of_returns`, and any other only without. Until then it
+ * reserves its line. */
+void match_take_word(struct match *m, struct match_word *w, bool of_returns);
 
 /* Undoes all shares of a line that is struck, or sets m->failure. */
 void match_strike(struct match *m, struct bank_line *line);

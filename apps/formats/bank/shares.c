@@ -4,7 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/formats/bank/batches.h"
+#include "apps/formats/bank/match_recall.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 
 enum {
     GROWTH = 1024,
@@ -38,13 +41,22 @@ bool share_is_within(const char *ref, struct share_place item)
     return item.part == 0 || place.part == item.part;
 }
 
-static const char *take_ref(struct match *m, const char *name, char mark, uint32_t *count)
+/* `mark` is 'u' for an undo, and otherwise 'r'. */
+static const char *take_ref(struct match *m, const char *name, char mark)
 {
-    const char *hash = strchr(name, '#') == NULL ? "#" : "";
+    if (mark == 'r' && map_put(&m->used, bytes_text(name), m) == NULL) {
+        return name;
+    }
+    const char *stem =
+        arena_printf(&m->arena, "%s%s%c", name, strchr(name, '#') == NULL ? "#" : "", mark);
+    uint32_t *count = map_get(&m->ref_counts, bytes_text(stem));
     const char *ref = NULL;
+    if (count == NULL) {
+        count = arena_new(&m->arena, 1, sizeof *count);
+        map_put(&m->ref_counts, bytes_text(stem), count);
+    }
     do {
-        ref = *count == 0 ? name : arena_printf(&m->arena, "%s%s%c%u", name, hash, mark, *count);
-        (*count)++;
+        ref = arena_printf(&m->arena, "%s%u", stem, ++*count);
     } while (map_put(&m->used, bytes_text(ref), m) != NULL);
     return ref;
 }
@@ -61,13 +73,44 @@ static const char *item_name(struct match *m, const struct bank_line *line,
 
 /* ---- shares ---- */
 
+const struct match_order *share_order(const struct share *s)
+{
+    const struct booked *b = s->booked;
+    if (b == NULL) {
+        return s->rejected;
+    }
+    return b->return_of != NULL ? b->return_of->order : b->order;
+}
+
 struct share *shares_add(struct match *m, struct bank_line *line, struct share share)
 {
     struct share *added = arena_new(&m->arena, 1, sizeof *added);
     *added = share;
+    added->line = line;
     added->next = line->shares;
     line->shares = added;
+    if (share.rejected != NULL) {
+        added->other = map_put(&m->cancelled, bytes_text(share.rejected->id), added);
+    }
+    if (added->other != NULL) {
+        added->other->other = added;
+    }
     return added;
+}
+
+bool shares_are_complete(const struct bank_line *line)
+{
+    int64_t cents = line->rest;
+    for (const struct share *s = line->shares; s != NULL; s = s->next) {
+        cents += s->kind == SHARE_UNDECIDED ? 0 : s->cents;
+    }
+    return cents == line->cents;
+}
+
+bool shares_is_cancelled(const struct match *m, const struct match_order *o)
+{
+    const struct share *s = map_get(&m->cancelled, bytes_text(o->id));
+    return s != NULL && s->other != NULL;
 }
 
 /* Two contracts may have the same reference, or the same party. */
@@ -86,6 +129,7 @@ struct booked *shares_index_booking(struct match *m, const struct match_booking 
     char key[KEY_SIZE];
     struct booked *b = arena_new(&m->arena, 1, sizeof *b);
     b->booking = *k;
+    b->earlier = map_put(&m->by_payer, bytes_text(k->who), b);
     map_put(&m->by_ref, key_in(m, match_contract_of(m, k->who), k->ref, key), b);
     return b;
 }
@@ -94,6 +138,11 @@ struct booked *shares_find_booked(const struct match *m, const char *who, const 
 {
     char key[KEY_SIZE];
     return ref == NULL ? NULL : map_get(&m->by_ref, key_in(m, match_contract_of(m, who), ref, key));
+}
+
+struct booked *shares_bookings_of(const struct match *m, const char *who)
+{
+    return map_get(&m->by_payer, bytes_text(who));
 }
 
 struct booked *shares_booking_of(const struct match *m, const struct match_order *o)
@@ -124,91 +173,139 @@ static const struct camt_payment *payment_of(const struct line_details *d, uint3
     return &NO_DETAILS;
 }
 
-struct match_item *shares_new_item(struct match *m, struct bank_line *line,
-                                   struct share_place place, int64_t cents)
+static struct match_item *new_item(struct match *m, struct bank_line *line,
+                                   struct share_place place, const struct camt_payment *payment,
+                                   int64_t cents)
 {
     struct match_item *item = arena_new(&m->arena, 1, sizeof *item);
     *item = (struct match_item){.line = line,
                                 .name = item_name(m, line, place),
-                                .payment = payment_of(&line->details, place.part),
+                                .payment = payment,
                                 .cents = cents,
                                 .part = place.part,
                                 .is_rest = place.is_rest};
     return item;
 }
 
-static struct match_item *add_item(struct match *m, struct bank_line *line,
+struct match_item *shares_new_item(struct match *m, struct bank_line *line,
                                    struct share_place place, int64_t cents)
+{
+    return new_item(m, line, place, payment_of(&line->details, place.part), cents);
+}
+
+static struct match_item *add_item(struct match *m, struct match_item *item)
 {
     if (m->item_count % GROWTH == 0) {
         m->items = (struct match_item **)mem_resize((void *)m->items, m->item_count + GROWTH,
                                                     sizeof(struct match_item *));
     }
-    return m->items[m->item_count++] = shares_new_item(m, line, place, cents);
+    return m->items[m->item_count++] = item;
 }
 
-static int64_t *sum_of(struct match *m, struct map *sums, uint32_t part)
+static bool is_return(const struct share *s)
 {
-    int64_t *sum = map_get(sums, bytes_of(&part, sizeof part));
-    if (sum == NULL) {
-        sum = arena_new(&m->arena, 1, sizeof *sum);
-        map_put(sums, bytes_of(&part, sizeof part), sum);
+    if (share_place_of(s->ref).is_rest) {
+        return false;
     }
-    return sum;
+    if (s->kind == SHARE_REJECTED) {
+        return s->rejected == NULL || s->cents != s->rejected->cents;
+    }
+    return s->kind == SHARE_BOOKED && s->booked->booking.undone && s->booked->order == NULL &&
+           s->booked->returned_by == NULL;
 }
 
-/* Returns the sum of the new items. A line that was assigned as a whole has no payment that waits. */
-static int64_t find_payments(struct match *m, struct bank_line *line)
+/* Of the shares of one part. */
+struct tally {
+    int64_t cents;
+    size_t return_count;
+};
+
+static struct tally *tally_of(const struct map *tallies, uint32_t part)
+{
+    return map_get(tallies, bytes_of(&part, sizeof part));
+}
+
+/* Unless `only` is 0, other parts than that one and the whole line are left out. */
+static void tally_shares(struct match *m, const struct bank_line *line, uint32_t only,
+                         struct map *tallies)
+{
+    for (const struct share *s = line->shares; s != NULL; s = s->next) {
+        const uint32_t part = share_place_of(s->ref).part;
+        if (only != 0 && part != 0 && part != only) {
+            continue;
+        }
+        struct tally *t = tally_of(tallies, part);
+        if (t == NULL) {
+            t = arena_new(&m->arena, 1, sizeof *t);
+            map_put(tallies, bytes_of(&part, sizeof part), t);
+        }
+        t->cents += s->cents;
+        t->return_count += is_return(s);
+    }
+}
+
+/* Returns the sum of the new items. If shares are missing, only a stored payment surely waits. */
+static int64_t find_payments(struct match *m, struct bank_line *line, uint32_t only,
+                             const struct map *tallies)
 {
     const struct line_details *d = &line->details;
-    struct map sums = {0};
+    const bool is_complete = shares_are_complete(line);
     int64_t cents = 0;
-    for (const struct share *s = line->shares; s != NULL; s = s->next) {
-        *sum_of(m, &sums, share_place_of(s->ref).part) += s->cents;
-    }
-    const bool is_whole = map_get(&sums, bytes_of(&(uint32_t){0}, sizeof(uint32_t))) != NULL;
-    for (size_t i = 0; i < d->count && !is_whole; i++) {
+    for (size_t i = 0; i < d->count; i++) {
+        const struct camt_payment *p = &d->payments[i];
         const uint32_t part = part_of(d, i);
-        const int64_t *sum = map_get(&sums, bytes_of(&part, sizeof part));
-        const int64_t open = d->payments[i].cents - (sum == NULL ? 0 : *sum);
+        if ((only != 0 && part != only) || (!is_complete && p->no == 0)) {
+            continue;
+        }
+        const struct tally *t = tally_of(tallies, part);
+        const int64_t open = p->cents - (t == NULL ? 0 : t->cents);
         if (open != 0) {
-            (void)add_item(m, line, (struct share_place){part, sum != NULL}, open);
+            struct match_item *item =
+                new_item(m, line, (struct share_place){part, t != NULL}, p, open);
+            add_item(m, item)->is_fee = t != NULL && t->return_count == 1 && open < 0;
             cents += open;
         }
     }
-    map_done(&sums);
     return cents;
 }
 
-static bool has_open_payments(const struct bank_line *line)
+/* A line that was assigned as a whole has no payment that waits. */
+void shares_find_items(struct match *m, struct bank_line *line, uint32_t part)
 {
-    return line->details.is_itemized && (line->rest != 0 || line->is_mixed);
-}
-
-void shares_find_items(struct match *m, struct bank_line *line)
-{
+    SCOPED(map) tallies = {0};
     const size_t first = m->item_count;
     int64_t rest = line->rest;
-    for (const struct share *s = line->shares; s != NULL && (line->rest != 0 || line->is_mixed);
-         s = s->next) {
-        if (s->kind == SHARE_UNDECIDED) {
-            add_item(m, line, share_place_of(s->ref), s->cents)->is_undecided = true;
+    if (line->rest == 0 && !line->is_mixed) {
+        return;
+    }
+    for (const struct share *s = line->shares; s != NULL; s = s->next) {
+        if (s->kind == SHARE_UNDECIDED &&
+            share_is_within(s->ref, (struct share_place){part, false})) {
+            struct match_item *item = shares_new_item(m, line, share_place_of(s->ref), s->cents);
+            add_item(m, item)->is_undecided = true;
             rest -= s->cents;
         }
     }
-    rest -= has_open_payments(line) ? find_payments(m, line) : 0;
-    if (rest != 0) {
+    tally_shares(m, line, part, &tallies);
+    const struct tally *whole = tally_of(&tallies, 0);
+    if (line->details.is_itemized && whole == NULL) {
+        rest -= find_payments(m, line, part, &tallies);
+    }
+    if (rest != 0 && part == 0) {
         const bool is_all = rest == line->cents && line->shares == NULL && m->item_count == first;
-        (void)add_item(m, line, (struct share_place){0, !is_all}, rest);
+        struct match_item *item = shares_new_item(m, line, (struct share_place){0, !is_all}, rest);
+        add_item(m, item)->is_fee =
+            whole != NULL && whole->return_count == 1 && rest < 0 && !line->details.is_itemized;
     }
 }
 
 struct match_item *shares_settle(struct match *m, struct match_item *item, int64_t cents)
 {
+    const struct share_place rest = {item->part, true};
     item->is_assigned = true;
-    return cents == item->cents ? NULL
-                                : add_item(m, item->line, (struct share_place){item->part, true},
-                                           item->cents - cents);
+    return cents == item->cents
+               ? NULL
+               : add_item(m, new_item(m, item->line, rest, item->payment, item->cents - cents));
 }
 
 struct match_item *shares_item_of_order(struct match *m, struct match_item *batch,
@@ -218,8 +315,8 @@ struct match_item *shares_item_of_order(struct match *m, struct match_item *batc
         return batch;
     }
     struct match_item *item =
-        shares_new_item(m, batch->line, (struct share_place){o->no, false},
-                        batch->cents > 0 ? llabs(o->cents) : -llabs(o->cents));
+        new_item(m, batch->line, (struct share_place){o->no, false}, batch->payment,
+                 batch->cents > 0 ? llabs(o->cents) : -llabs(o->cents));
     item->is_assigned = true;
     item->is_decided = batch->is_decided;
     return item;
@@ -251,7 +348,7 @@ static struct match_booking new_share(struct match *m, struct match_item *item, 
 {
     const struct bank_line *line = item->line;
     const bool is_old = line->account != NULL && line->day < line->account->floor;
-    return (struct match_booking){.ref = take_ref(m, item->name, 'r', &item->ref_count),
+    return (struct match_booking){.ref = take_ref(m, item->name, 'r'),
                                   .who = who,
                                   .cents = cents,
                                   .day = is_old ? line->account->floor : line->day};
@@ -297,8 +394,7 @@ void shares_carry_out(struct match *m, struct match_item *item, struct match_ord
         return;
     }
     step->order = o;
-    o->state = MATCH_BOOKED;
-    o->ref = step->booking.ref;
+    batches_set_booking(m, o, step->booking.ref);
     item->line->shares->booked->order = o;
 }
 
@@ -314,35 +410,46 @@ void shares_return(struct match *m, struct match_item *item, struct booked *of, 
     of->returned_by->return_of = of;
 }
 
+static struct match_step *set_aside(struct match *m, struct match_item *item, struct share share)
+{
+    struct match_step *step =
+        add_step(m, item, MATCH_SET_ASIDE, new_share(m, item, NULL, share.cents));
+    step->kind = share.kind;
+    step->booked_as = share.rejected == NULL ? NULL : share.rejected->id;
+    share.ref = step->booking.ref;
+    shares_add(m, item->line, share);
+    item->line->rest -= share.kind == SHARE_UNDECIDED ? 0 : share.cents;
+    return step;
+}
+
 struct match_step *shares_set_aside(struct match *m, struct match_item *item, enum share_kind kind,
                                     int64_t cents)
 {
-    struct match_step *step = add_step(m, item, MATCH_SET_ASIDE, new_share(m, item, NULL, cents));
-    step->kind = kind;
-    shares_add(m, item->line,
-               (struct share){.kind = kind, .ref = step->booking.ref, .cents = cents});
-    item->line->rest -= kind == SHARE_UNDECIDED ? 0 : cents;
-    return step;
+    return set_aside(m, item, (struct share){.kind = kind, .cents = cents});
+}
+
+struct match_step *shares_cancel(struct match *m, struct match_item *item,
+                                 const struct match_order *o, int64_t cents)
+{
+    return set_aside(m, item,
+                     (struct share){.kind = SHARE_REJECTED, .cents = cents, .rejected = o});
 }
 
 /* ---- undoing ---- */
 
 static bool is_unpaired(const struct booked *b)
 {
-    return b->booking.undone && !b->booking.is_void && b->returned_by == NULL &&
-           b->return_of == NULL;
+    return b->booking.undone && !b->booking.is_void && b->booking.reverses == NULL &&
+           b->returned_by == NULL && b->return_of == NULL;
 }
 
 /* Up to release 0.6, a return did not name its booking. Equal ones are interchangeable. */
 static void pair_by_amount(struct match *m, struct booked *b)
 {
     struct booked *found = NULL;
-    struct bytes key;
-    void *value = NULL;
-    for (size_t at = 0; map_next(&m->by_ref, &at, &key, &value);) {
-        struct booked *other = value;
+    for (struct booked *other = shares_bookings_of(m, b->booking.who); other != NULL;
+         other = other->earlier) {
         if (is_unpaired(other) && other->booking.cents == -b->booking.cents &&
-            strcmp(other->booking.who, b->booking.who) == 0 &&
             (other->order == NULL || b->order == NULL) &&
             (found == NULL ||
              abs(other->booking.day - b->booking.day) < abs(found->booking.day - b->booking.day))) {
@@ -358,14 +465,13 @@ static void pair_by_amount(struct match *m, struct booked *b)
     }
 }
 
-static void undo_return_of(struct match *m, const struct booked *b)
+/* Undoes a share that has followed from another one. `line` is NULL if it was not read. */
+static void undo_dependent(struct match *m, struct bank_line *line, const char *ref, int64_t cents)
 {
-    const struct match_booking *back = &b->returned_by->booking;
-    struct bank_line *line = map_get(&m->by_name, match_line_name(back->ref));
     if (line != NULL) {
-        const struct share_place place = {share_place_of(back->ref).part, false};
-        struct match_item *item = shares_new_item(m, line, place, back->cents);
+        struct match_item *item = shares_new_item(m, line, share_place_of(ref), cents);
         item->is_decided = true;
+        match_recall(m, item);
         shares_undo(m, item);
     }
 }
@@ -373,29 +479,49 @@ static void undo_return_of(struct match *m, const struct booked *b)
 static void undo_booking(struct match *m, struct match_item *item, struct booked *b)
 {
     struct match_booking *k = &b->booking;
-    uint32_t count = 1;
     if (is_unpaired(b)) {
         pair_by_amount(m, b);
     }
     if (b->returned_by != NULL) {
-        undo_return_of(m, b);
+        const struct match_booking *back = &b->returned_by->booking;
+        undo_dependent(m, map_get(&m->by_name, match_line_name(back->ref)), back->ref, back->cents);
     }
     const char *name = item_name(m, item->line, share_place_of(k->ref));
     struct match_step *step = add_step(m, item, MATCH_UNDO,
-                                       (struct match_booking){.ref = take_ref(m, name, 'u', &count),
+                                       (struct match_booking){.ref = take_ref(m, name, 'u'),
                                                               .who = k->who,
                                                               .cents = -k->cents,
                                                               .day = k->day,
                                                               .reverses = k->ref});
     k->undone = k->is_void = true;
+    step->return_of = k->reverses;
     if (b->return_of != NULL) {
         step->return_of = b->return_of->booking.ref;
         b->return_of->booking.undone = false;
         b->return_of->returned_by = NULL;
     } else if (b->order != NULL) {
         step->order = b->order;
-        b->order->state = MATCH_OPEN;
-        b->order->ref = "";
+        batches_set_booking(m, b->order, NULL);
+    }
+}
+
+static void undo_aside(struct match *m, struct match_item *item, const struct share *s)
+{
+    const struct match_booking aside = {.ref = s->ref, .cents = -s->cents, .day = item->line->day};
+    struct bank_line *entered =
+        s->booked_as == NULL ? NULL : map_get(&m->by_name, bytes_text(s->booked_as));
+    if (item->line->account != NULL) {
+        add_step(m, item, MATCH_UNDO_ASIDE, aside)->kind = s->kind;
+    }
+    if (entered != NULL) {
+        entered->is_linked = false;
+    }
+    if (s->rejected != NULL) {
+        (void)map_remove(&m->cancelled, bytes_text(s->rejected->id));
+    }
+    if (s->other != NULL && s->other->other == s) {
+        s->other->other = NULL;
+        undo_dependent(m, s->other->line, s->other->ref, s->other->cents);
     }
 }
 
@@ -419,15 +545,14 @@ void shares_undo(struct match *m, struct match_item *item)
     struct bank_line *line = item->line;
     struct share **at = &line->shares;
     for (struct share *s; (s = take_share(line, &at, place)) != NULL;) {
+        const bool may_cascade =
+            s->kind == SHARE_BOOKED ? s->booked->booking.undone : s->other != NULL;
         if (s->kind == SHARE_BOOKED) {
-            const bool may_cascade = s->booked->booking.undone;
             undo_booking(m, item, s->booked);
-            at = may_cascade ? &line->shares : at; /* its return may be of the same line */
-        } else if (line->account != NULL) {
-            const struct match_booking aside = {
-                .ref = s->ref, .cents = -s->cents, .day = line->day};
-            add_step(m, item, MATCH_UNDO_ASIDE, aside)->kind = s->kind;
+        } else {
+            undo_aside(m, item, s);
         }
+        at = may_cascade ? &line->shares : at; /* what follows from it may be of the same line */
     }
 }
 
@@ -504,23 +629,31 @@ const struct holder_link *shares_holders_of(struct match *m, const char *key)
     return map_get(&m->by_account, account_key(key, text));
 }
 
-const struct order_link *shares_orders_by_account(struct match *m, const struct camt_payment *p)
+static const struct order_link *orders_of_holder(const struct match *m, const struct holder_link *h)
 {
     char key[KEY_SIZE];
-    struct order_link *all = NULL;
-    struct order_link **end = &all;
-    const struct holder_link *h =
-        shares_holders_of(m, p->mandate[0] != '\0' ? p->mandate : p->iban);
-    for (; h != NULL; h = h->next) {
-        const struct order_link *l = map_get(&m->by_holder, key_in(m, h->contract, h->party, key));
-        if (all == NULL && h->next == NULL) {
-            return l;
-        }
-        for (; l != NULL; l = l->next) {
-            *end = arena_new(&m->arena, 1, sizeof **end);
-            (*end)->order = l->order;
-            end = &(*end)->next;
+    return map_get(&m->by_holder, key_in(m, h->contract, h->party, key));
+}
+
+const struct order_link *shares_orders_by_account(struct match *m, const struct camt_payment *p)
+{
+    const char *account = p->mandate[0] != '\0' ? p->mandate : p->iban;
+    const struct holder_link *h = shares_holders_of(m, account);
+    if (h == NULL || h->next == NULL) {
+        return h == NULL ? NULL : orders_of_holder(m, h);
+    }
+    struct order_link *head = map_get(&m->by_shared_account, bytes_text(account));
+    if (head != NULL) {
+        return head->next;
+    }
+    head = arena_new(&m->arena, 1, sizeof *head);
+    map_put(&m->by_shared_account, bytes_text(account), head);
+    for (struct order_link *last = head; h != NULL; h = h->next) {
+        for (const struct order_link *l = orders_of_holder(m, h); l != NULL; l = l->next) {
+            last->next = arena_new(&m->arena, 1, sizeof *last);
+            last = last->next;
+            last->order = l->order;
         }
     }
-    return all;
+    return head->next;
 }

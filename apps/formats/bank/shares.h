@@ -9,14 +9,18 @@ struct booked {
     struct match_booking booking;
     struct match_order *order;              /* that it carries out, or NULL */
     struct booked *returned_by, *return_of; /* NULL also if release 0.6 has booked the return */
+    struct booked *earlier;                 /* of the same `who` */
 };
 
 struct share {
     enum share_kind kind;
     const char *ref;
     int64_t cents;
-    struct booked *booked; /* of SHARE_BOOKED */
-    const char *booked_as; /* of SHARE_ENTERED */
+    struct booked *booked;              /* of SHARE_BOOKED */
+    const char *booked_as;              /* of SHARE_ENTERED */
+    const struct match_order *rejected; /* of SHARE_REJECTED, or NULL */
+    struct share *other;                /* likewise: the credit of this take-back, or the reverse */
+    struct bank_line *line;
     struct share *next;
 };
 
@@ -31,11 +35,23 @@ struct share_place share_place_of(const char *ref);
 /* Whether the item has that place, or has it as its payment or its rest. */
 bool share_is_within(const char *ref, struct share_place item);
 
+/* The order that it carries out, returns or cancels; or NULL. */
+const struct match_order *share_order(const struct share *s);
+
 struct share *shares_add(struct match *m, struct bank_line *line, struct share share);
+
+/* False if some are in a contract outside this import, or were deleted. */
+bool shares_are_complete(const struct bank_line *line);
+
+/* Whether the credit and the take-back of a rejected order are set aside. */
+bool shares_is_cancelled(const struct match *m, const struct match_order *o);
 
 /* Makes the ledger's booking known to shares_find_booked. */
 struct booked *shares_index_booking(struct match *m, const struct match_booking *k);
 struct booked *shares_find_booked(const struct match *m, const char *who, const char *ref);
+
+/* The first of a list through `earlier`. */
+struct booked *shares_bookings_of(const struct match *m, const char *who);
 
 /* NULL unless the order is booked, and its booking was read. */
 struct booked *shares_booking_of(const struct match *m, const struct match_order *o);
@@ -46,8 +62,8 @@ struct booked *shares_booking_of(const struct match *m, const struct match_order
 struct match_item *shares_new_item(struct match *m, struct bank_line *line,
                                    struct share_place place, int64_t cents);
 
-/* Appends what waits of the line to m->items. */
-void shares_find_items(struct match *m, struct bank_line *line);
+/* Appends what waits of the line to m->items; unless `part` is 0, only of that part. */
+void shares_find_items(struct match *m, struct bank_line *line, uint32_t part);
 
 /* Marks the item as assigned. Unless `cents` is all of it, returns a new item of m->items for the
  * rest; else NULL. */
@@ -74,7 +90,12 @@ void shares_return(struct match *m, struct match_item *item, struct booked *of, 
 struct match_step *shares_set_aside(struct match *m, struct match_item *item, enum share_kind kind,
                                     int64_t cents);
 
-/* Undoes the shares within the item. A return of one of them is undone first, and waits again. */
+/* Sets the credit or the take-back of a rejected order aside. */
+struct match_step *shares_cancel(struct match *m, struct match_item *item,
+                                 const struct match_order *o, int64_t cents);
+
+/* Undoes the shares within the item. A return of one of them is undone first, and waits again, and
+ * so does the other line of a rejected order. */
 void shares_undo(struct match *m, struct match_item *item);
 
 /* Makes the steps from `first` on atomic, unless they are too many for one request. */
