@@ -151,7 +151,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         reconcile(&c, "AC04", CIVIL_DAY_MIN, AUGUST_17);
         reconcile(&c, NULL, DAY_AFTER_SEEDS, NO_DAY);
         for (size_t i = 0; i < c.payment_count; i++) {
-            keep(&c.payments[i], (uint32_t)i + 1);
+            if (c.payments[i].cents != 0) { /* else it never waits */
+                keep(&c.payments[i], (uint32_t)i + 1);
+            }
         }
     }
     findings_done(&f);

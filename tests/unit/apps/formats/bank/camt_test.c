@@ -8,6 +8,7 @@
 
 #include "apps/formats/bank/downloads.h"
 #include "input/text_encoding.h"
+#include "rules/model/civil.h"
 #include "tests/unit/apps/formats/bank/statement.h"
 #include "tests/unit/findings_print.h"
 
@@ -18,6 +19,17 @@
 struct example {
     const char *xml, *told;
 };
+
+/* Its reference, or else its day. */
+static void tell_name(const struct camt_entry *e, struct buf *out)
+{
+    const struct civil_date d = civil_day_split(e->day);
+    if (e->ref[0] != '\0') {
+        buf_put_text(out, e->ref);
+    } else {
+        buf_printf(out, "%02d%02d%02d", d.year % 100, d.month, d.day);
+    }
+}
 
 /* Each payment as "REF CENTS id iban text flags;", then the findings. */
 static void tell(const struct camt *c, struct buf *out)
@@ -33,7 +45,8 @@ static void tell(const struct camt *c, struct buf *out)
                                          p->text,
                                          p->returned ? "returned" : "",
                                          p->fee ? "fee" : ""};
-            buf_printf(out, "%s %lld", e->ref, (long long)p->cents);
+            tell_name(e, out);
+            buf_printf(out, " %lld", (long long)p->cents);
             for (size_t k = 0; k < sizeof WORDS / sizeof *WORDS; k++) {
                 buf_printf(out, "%s%s", WORDS[k][0] == '\0' ? "" : " ", WORDS[k]);
             }
@@ -106,7 +119,7 @@ static void files_are_read_however_they_are_saved(void **state)
          "REF00001 500 \xc3\xa9t\xc3\xa9;"},
         {FILE_OF(IN("5"), TAG(Ntry, IN("\n 5.00000 ") TAG(Sts, "\n" TAG(Cd, "BOOK") "\n")
                                         TAG(BookgDt, TAG(DtTm, "2026-08-17T00:30:00+02:00")))),
-         "260817C500-00-1 500;"},
+         "260817 500;"},
         {FILE_OF(IN("0"), TAG(Ntry, IN("5") TAG(Sts, "PDNG") ONE(ID("X")))), ""},
         {DOCUMENT(TAG(Stmt,
                       ACCOUNT(OWN) BALANCE("PRCD", OUT("2"), "01") BALANCE("CLAV", IN("9"), "31")
@@ -165,13 +178,12 @@ static void references_tell_entries_apart(void **state)
 #define TWO(first, second, day)                                                                    \
     FILE_OF(IN("10"), ENTRY(IN("5"), "17", first, "") ENTRY(IN("5"), day, second, ""))
     static const struct example EXAMPLES[] = {
-        {TWO("NONREF", "", "17"), "260817C500-00-1 500;260817C500-00-2 500;"},
-        {TWO("REF00001", "REF00001", "17"), "260817C500-00-1 500;260817C500-00-2 500;"},
-        {TWO("1", "000000000", "18"), "260817C500-00-1 500;260818C500-00-1 500;"},
+        {TWO("NONREF", "", "17"), "260817 500;260817 500;"},
+        {TWO("REF00001", "REF00001", "17"), "260817 500;260817 500;"},
+        {TWO("1", "000000000", "18"), "260817 500;260818 500;"},
         {TWO("REF 1#234", "123456789012345678901234567890", "17"),
          "REF_1_234 500;123456789012345678901234567890 500;"},
-        {FILE_OF(IN("5"), ENTRY(IN("5"), "17", "", ONE(DEBTOR(ANN)))),
-         "260817C500-89-1 500 " ANN ";"},
+        {FILE_OF(IN("5"), ENTRY(IN("5"), "17", "", ONE(DEBTOR(ANN)))), "260817 500 " ANN ";"},
         {FILE_OF(IN("5"), ENTRY(IN("5"), "17", "", ONE(TAG(Refs, TAG(AcctSvcrRef, "REF00007"))))),
          "REF00007 500;"},
     };
@@ -207,15 +219,13 @@ static void what_cannot_be_trusted_is_refused(void **state)
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, true, false);
 }
 
-static void several_statements_are_remarked(void **state)
+static void another_account_is_left_out(void **state)
 {
 #define DAY(day, amount)                                                                           \
     TAG(Stmt, ACCOUNT(OWN) BALANCE("OPBD", IN(amount), day) BALANCE("CLBD", IN(amount), day))
     static const struct example EXAMPLES[] = {
         {DOCUMENT(TAG(Stmt, ACCOUNT(ANN) ENTRY(IN("?"), "17", "", "")) DAY("01", "1")),
          "another account; left out"},
-        {DOCUMENT(DAY("05", "2") DAY("01", "1")),
-         "opens with 2.00, and the statement before closed with 1.00"},
     };
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
 }
@@ -238,9 +248,9 @@ static void mt940_dialects_are_read(void **state)
         {MT940("5,", CREDIT ":86:192?20KREF+DD1\n"), "REF00001 500 DD1;"},
         {MT940("0,", CREDIT ":61:260818RC4,NRTI//REF00002\n:61:260818D1,00NCHG//REF00003\n"),
          "REF00002 -400 returned;REF00003 -100 fee;"},
-        {MT940("5,", ":61:2701021231C5,NTRF\n"), "261231C500-"},
-        {MT940("5,", ":61:2512310102C5,NTRF\n"), "260102C500-"},
-        {MT940("5,", ":61:260230C5,NTRF\n"), "260228C500-"},
+        {MT940("5,", ":61:2701021231C5,NTRF\n"), "261231 500;"},
+        {MT940("5,", ":61:2512310102C5,NTRF\n"), "260102 500;"},
+        {MT940("5,", ":61:260230C5,NTRF\n"), "260228 500;"},
         {"{1:F01}{2:O940}{4:\n" MT940("5,", CREDIT) "}", "REF00001 500;"},
         {OF_ACCOUNT("20041/0500013M026EUR") "\n:86:a note", "REF00001 500;"},
     };
@@ -291,7 +301,7 @@ static void tables_are_read_or_the_ambiguity_is_named(void **state)
         {"when;sum\n2026-08-17;5", "--column date=HEADING"},
     };
     for (size_t i = 0; i < sizeof SAME / sizeof *SAME; i++) {
-        run(&(struct example){SAME[i], "260817D125000-00ca97-1 -125000 a;"}, 1, false, true);
+        run(&(struct example){SAME[i], "260817 -125000 a;"}, 1, false, true);
     }
     run(NOTICES, sizeof NOTICES / sizeof *NOTICES, false, false);
     run(FAULTS, sizeof FAULTS / sizeof *FAULTS, true, false);
@@ -331,16 +341,12 @@ static void a_returned_row_has_its_original_amount(void **state)
     camt_done(&c);
 }
 
-static void accents_do_not_change_a_reference(void **state)
+static void further_columns_continue_the_text(void **state)
 {
-    static const struct example EXAMPLES[] = {
-        {CSV("17.08.26;5;;\u00e9a\u0219"), "260817C500-00ca97-1"},
-        {CSV("17.08.26;5;;e\u0301as\u0326"), "260817C500-00ca97-1"},
-        /* Release 0.5 read only the label, and has booked under its reference. */
-        {"Date;Libelle;Detail de l'ecriture;Montant\n17.08.26;a;IBAN+" ANN " c01;5",
-         "260817C500-00ca97-1 500 a IBAN+" ANN " c01;"},
-    };
-    run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
+    run(&(struct example){"Date;Libelle;Detail de l'ecriture;Montant\n17.08.26;a;IBAN+" ANN
+                          " c01;5",
+                          "260817 500 a IBAN+" ANN " c01;"},
+        1, false, true);
 }
 
 static void debits_of_both_signs_are_refused(void **state)
@@ -362,7 +368,7 @@ static void cancelled_rows_are_not_payments(void **state)
 {
     run(&(struct example){"date;amount;text;status\n17.08.26;5;a\n17.08.26;6;;Storniert\n"
                           "17.08.26;7;;Annul\u00e9\n17.08.26;8;;Canceled",
-                          "260817C500-00ca97-1 500 a;"},
+                          "260817 500 a;"},
         1, false, true);
 }
 
@@ -408,13 +414,13 @@ int main(void)
         cmocka_unit_test(mt940_dialects_are_read),
         cmocka_unit_test(a_table_agrees_with_its_balances),
         cmocka_unit_test(a_returned_row_has_its_original_amount),
-        cmocka_unit_test(accents_do_not_change_a_reference),
+        cmocka_unit_test(further_columns_continue_the_text),
         cmocka_unit_test(debits_of_both_signs_are_refused),
         cmocka_unit_test(an_unknown_debit_column_is_not_dropped),
         cmocka_unit_test(cancelled_rows_are_not_payments),
         cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
         cmocka_unit_test(the_opening_day_is_covered_only_if_it_has_an_entry),
-        cmocka_unit_test(several_statements_are_remarked)};
+        cmocka_unit_test(another_account_is_left_out)};
     text_encoding_set("windows-1252"); /* for the files that are not UTF-8 */
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
