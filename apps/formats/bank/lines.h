@@ -37,6 +37,7 @@ struct bank_line {
 
     /* Of this import. */
     bool is_new, is_in_files;
+    bool is_kept;           /* new, from an entry that release 0.6 has kept under `bank_ref` */
     bool lacks_contracts;   /* an import of more contracts has recorded it */
     int64_t first_rest;     /* with which a new line is recorded */
     struct bank_line *twin; /* private */

@@ -182,7 +182,8 @@ static void fill_pools(struct match *m, struct map *pools)
     }
 }
 
-/* Equal rows are counted. If they are more than were booked, a person says which are new. */
+/* Equal rows are counted. If they are more than were booked, a person says which are new.
+ * Release 0.6 has told a kept entry from those that it booked. */
 static void adopt_by_count(struct match *m, struct line_list unnamed)
 {
     char key[STEM_SIZE];
@@ -190,13 +191,13 @@ static void adopt_by_count(struct match *m, struct line_list unnamed)
     fill_pools(m, &pools);
     for (size_t i = 0; i < unnamed.count && pools.count > 0; i++) {
         struct pool *pool = map_get(&pools, generated_part_of_row(unnamed.at[i], key));
-        if (pool != NULL) {
+        if (pool != NULL && !unnamed.at[i]->is_kept) {
             pool->wanted++;
         }
     }
     for (size_t i = 0; i < unnamed.count && pools.count > 0; i++) {
         struct pool *pool = map_get(&pools, generated_part_of_row(unnamed.at[i], key));
-        if (pool != NULL && pool->wanted <= pool->count) {
+        if (pool != NULL && !unnamed.at[i]->is_kept && pool->wanted <= pool->count) {
             adopt(m, unnamed.at[i], pool->first->line);
             pool->first = pool->first->next;
         }
