@@ -244,6 +244,16 @@ static struct match_order *find_order(struct match *m, const struct match_item *
     return former;
 }
 
+/* A hold belongs to an order. Without one, her next debit would take this money again. */
+static bool needs_end_of_mandate(struct match *m, const struct match_item *item, const char *who)
+{
+    const struct match_contract *c = &m->contracts[match_contract_of(m, who)];
+    const struct sepa_holder *holder = map_get(&c->by_party, bytes_text(match_bare(m, who)));
+    return item->cents < 0 && !item->is_rest && return_is_claimed(item->payment) &&
+           holder != NULL && holder->mandate[0] != '\0' &&
+           sepa_hold_of(item->payment->reason) != SEPA_HOLD_NONE;
+}
+
 static void assign_to_party(struct match *m, struct match_item *item, const char *who)
 {
     const struct camt_payment *p = item->payment;
@@ -260,6 +270,12 @@ static void assign_to_party(struct match *m, struct match_item *item, const char
     }
     if (o != NULL) {
         assign_to_order(m, item, o);
+    } else if (needs_end_of_mandate(m, item, who)) {
+        item->why =
+            arena_printf(&m->arena,
+                         "its reason %s ends the debits of %s, but she has no order of its "
+                         "amount to hold; name the order, or remove her mandate from the list",
+                         p->reason, who);
     } else {
         (void)shares_book(m, item, who, item->cents);
         item->is_assigned = true;
