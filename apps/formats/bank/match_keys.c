@@ -79,6 +79,9 @@ static void take_transfer(struct match *m, struct match_item *item)
     if (outside != NULL) {
         item->why =
             arena_printf(&m->arena, "it quotes a document of %s; add --with %s", outside, outside);
+    } else if (payer.is_by_amount && !item->line->is_new) { /* it may be for a bill paid since */
+        item->why = "its text names nothing that the contract knows";
+        item->suggestion = payer.who;
     } else if (payer.who != NULL) {
         match_book_unless_entered(m, item, payer.who);
     } else {

@@ -342,6 +342,7 @@ static struct payer find_payer(struct match *m, const struct camt_payment *p, bo
             one.why = arena_printf(&m->arena, "it comes from %s, and may be funding", v.who);
         } else if (v.who != NULL) {
             one.who = qualified(m, c, v.who);
+            one.is_by_amount = v.evidence == BY_ACCOUNT && !c->holders_pay;
         }
         const bool tie = rank(c, v) == best_rank && best.who != NULL;
         if (tie && one.who != NULL) {

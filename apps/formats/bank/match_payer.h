@@ -9,6 +9,7 @@ struct payer {
     const char *why;        /* it is not known */
     const char *suggested;  /* by a shortened number, or NULL */
     const char *choices[2]; /* if it fits several contracts */
+    bool is_by_amount;      /* it is the only unpaid bill of her account */
 };
 
 /* Fill and free the private part of each contract. */

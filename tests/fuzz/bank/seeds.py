@@ -20,6 +20,9 @@ LINE = ("<TxInfAndSts><OrgnlEndToEndId>DD1-{0}</OrgnlEndToEndId><TxSts>{1}</TxSt
 TOTALS = "<OrgnlNbOfTxs>2</OrgnlNbOfTxs><OrgnlCtrlSum>3.00</OrgnlCtrlSum>"
 TALLY = "<NbOfTxsPerSts><DtldNbOfTxs>1</DtldNbOfTxs><DtldSts>RJCT</DtldSts></NbOfTxsPerSts>"
 TEXTS = {
+    "camt": [  # a payment as the directory stores it
+        f'{{"no": 1, "cents": -130, "charges": 30, "iban": "{ANN}", "text": "a b", "appended": 2, '
+        '"returned": true}'],
     "pain002": [
         f"<Document><CstmrPmtStsRpt><OrgnlGrpInfAndSts><OrgnlMsgId>DD1</OrgnlMsgId>{group}"
         f"</OrgnlGrpInfAndSts><OrgnlPmtInfAndSts><OrgnlPmtInfId>DD1</OrgnlPmtInfId>{batch}"

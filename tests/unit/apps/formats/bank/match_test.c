@@ -97,13 +97,9 @@ static void an_account_pays_its_only_unpaid_bill_once(void **state)
     office.contracts[0].holders_pay = false;
     office.contracts[0].documents = &BILL;
     office.contracts[0].document_count = 1;
-    assert_true(office_import_text(&office,
-                                   CAMT(2, 4, 0, "2 9 CREDIT01 " ONE(DEBTOR(ANN)),
-                                        "3 10 CREDIT02 " ONE(DEBTOR(ANN)),
-                                        "4 10 CREDIT03 " ONE(DEBTOR(ANN))),
-                                   (struct office_request){0}));
-    assert_string_equal(office.result.told,
-                        "CREDIT02 b17 1000;left CREDIT01 900;left CREDIT03 1000;");
+    assert_import(CAMT(2, 4, 0, "2 9 CREDIT01 " ONE(DEBTOR(ANN)), "3 10 CREDIT02 " ONE(DEBTOR(ANN)),
+                       "4 10 CREDIT03 " ONE(DEBTOR(ANN))),
+                  "CREDIT02 b17 1000;left CREDIT01 900;left CREDIT03 1000;");
 }
 
 static void money_from_an_own_account_is_unrelated(void **state)

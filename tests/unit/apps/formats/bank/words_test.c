@@ -192,6 +192,15 @@ static void a_return_is_undone_with_its_order_and_keeps_its_debtor(void **state)
     }
 }
 
+static void an_objection_needs_an_order_to_hold(void **state)
+{
+    const char *file = CAMT(20, 20, 0, "20 -12 RETURN01 " ONE(OBJECTION));
+    assign("RETURN01", "c01");
+    assert_contains(import(file), "its reason MD06 ends the debits of c01");
+    assign("RETURN01", "c03");
+    assert_import(file, "RETURN01 c03 -1200;");
+}
+
 /* ---- rejected orders ---- */
 
 static void a_gross_batch_without_keys_still_awaits_its_take_back(void **state)
@@ -269,6 +278,7 @@ int main(void)
         cmocka_unit_test_setup(keys_do_not_forestall_a_word, begin),
         cmocka_unit_test_setup(one_word_moves_a_return_with_its_reason, begin),
         cmocka_unit_test_setup(a_return_is_undone_with_its_order_and_keeps_its_debtor, begin),
+        cmocka_unit_test_setup(an_objection_needs_an_order_to_hold, begin),
         cmocka_unit_test_setup(a_gross_batch_without_keys_still_awaits_its_take_back, begin),
         cmocka_unit_test_setup(a_take_back_without_keys_is_assigned_to_its_order, begin),
         cmocka_unit_test_setup(a_rejected_order_may_be_executed_after_all, begin),
