@@ -1,4 +1,4 @@
-/* The totals of the batches of a struct match, kept up to date while orders are booked and undone. */
+/* The totals of the batches of a struct match, kept current while orders are booked and undone. */
 #ifndef APPS_FORMATS_BANK_BATCHES_H
 #define APPS_FORMATS_BANK_BATCHES_H
 

@@ -48,8 +48,8 @@ const char *columns_field_name(enum bank_field field);
 /* Takes a row as the header and sets the results. True if it has a date and an amount. */
 bool columns_find(struct columns *c, const struct cell *cells, size_t count);
 
-/* Names the kind of table by what decides the day and amount of a row: those headings, and the order
- * of day and month. */
+/* Names the kind of table by what decides the day and amount of a row: those headings, and the
+ * order of day and month. */
 void columns_name_source(const struct columns *c, char *ret, size_t size);
 
 #endif

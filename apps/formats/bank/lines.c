@@ -430,8 +430,8 @@ static int32_t find_seam(const struct recording *r)
     return d->first <= a->state.first_day ? first - 1 : NO_DAY;
 }
 
-/* Another source gives the days from `from` on, so their balances go. They stay while there is a gap,
- * unless that source has its own: they alone can show that its lines fill the gap. */
+/* Another source gives the days from `from` on, so their balances go. They stay while there is a
+ * gap, unless that source has its own: they alone can show that its lines fill the gap. */
 static void cut_balances(struct recording *r, int32_t from)
 {
     struct line_account *a = r->account;

@@ -121,7 +121,7 @@ static void index_ledger(struct match *m)
 
 /* ---- assigning ---- */
 
-/* Takes either the unused words that make a return, or the others. Returns whether there were any. */
+/* Takes the unused words that make a return, or else the others. False if there were none. */
 static bool take_words(struct match *m, bool of_returns)
 {
     bool has_any = false;

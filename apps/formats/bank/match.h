@@ -1,5 +1,5 @@
-/* Reconciliation: assigns the recorded lines of statements (lines.h) to parties and orders. It reads
- * and writes nothing; the caller carries out the steps, in their order.
+/* Reconciliation: assigns the recorded lines of statements (lines.h) to parties and orders. It
+ * reads and writes nothing; the caller carries out the steps, in their order.
  *
  * A line waits until its shares add up to it. A share is a booking, or money that is set aside.
  * Its reference begins with the name of an *item*, which is what a person decides on:
@@ -8,8 +8,8 @@
  *   NAME#3           the third payment of an itemized line, or the third order of a batch
  *   NAME#f, NAME#3f  what is left of either, such as the fee in a return
  *
- * Further references of an item end in r1, r2 and so on, and those of undos in u1, u2. Two decisions
- * on one item therefore take the same reference, and the contract accepts only one.
+ * Further references of an item end in r1, r2 and so on, and those of undos in u1, u2. Two
+ * decisions on one item therefore take the same reference, and the contract accepts only one.
  *
  * If several contracts share the bank account, every `who` outside a struct match_contract is
  * CONTRACT/WHO. */
@@ -86,7 +86,8 @@ struct match_share {
     int64_t cents; /* above zero */
 };
 
-/* What a person has decided about an item. With none of `to`, `shares` and `undo`, it is skipped. */
+/* What a person has decided about an item. With none of `to`, `shares` and `undo`, it is
+ * skipped. */
 struct match_word {
     const char *ref;
     const char *to; /* a party, an order, a batch, or a booking that has no line */

@@ -1,8 +1,8 @@
 /* One line for a whole batch, and the two lines of a rejected order (apps/formats/bank/match.h).
  *
  * A bank books a batch net, without its rejected orders, or gross, and then takes them back. The
- * credit and the take-back of such an order wait for each other, and are then both set aside. So its
- * debtor never appears to have paid. */
+ * credit and the take-back of such an order wait for each other, and are then both set aside. So
+ * its debtor never appears to have paid. */
 #ifndef APPS_FORMATS_BANK_MATCH_BATCH_H
 #define APPS_FORMATS_BANK_MATCH_BATCH_H
 

@@ -59,13 +59,15 @@ static struct booked *find_equal_booking(struct match *m, const struct match_ite
 }
 
 /* A withdrawn order that the bank has executed is booked as her own payment. */
-static struct booked *find_own_payment(const struct match *m, const struct match_order *o)
+static struct booked *find_own_payment(const struct match *m, const struct match_order *o,
+                                       bool is_returned)
 {
     struct booked *found = NULL;
     for (struct booked *b = shares_bookings_of(m, o->who); b != NULL; b = b->earlier) {
         const struct match_booking *k = &b->booking;
         const int32_t days = abs(k->day - o->due);
-        if (k->cents == o->cents && !k->undone && b->order == NULL && days < LINE_WEEK &&
+        const bool has_state = is_returned ? b->returned_by != NULL : !k->undone;
+        if (k->cents == o->cents && has_state && b->order == NULL && days < LINE_WEEK &&
             (found == NULL || days < abs(found->booking.day - o->due))) {
             found = b;
         }
@@ -73,14 +75,21 @@ static struct booked *find_own_payment(const struct match *m, const struct match
     return found;
 }
 
+static bool is_taken_back(const struct match *m, const struct match_order *o)
+{
+    if (o->state == MATCH_WITHDRAWN) {
+        return shares_is_cancelled(m, o) || find_own_payment(m, o, true) != NULL;
+    }
+    return o->state == MATCH_BOOKED && standing_booking(m, o) == NULL;
+}
+
 static struct booked *find_booking(struct match *m, const struct match_item *item,
                                    const struct match_order *o)
 {
-    if (o->state == MATCH_WITHDRAWN) {
-        return find_own_payment(m, o);
+    if (is_taken_back(m, o)) {
+        return find_equal_booking(m, item, o);
     }
-    struct booked *b = standing_booking(m, o);
-    return b != NULL || o->state == MATCH_OPEN ? b : find_equal_booking(m, item, o);
+    return o->state == MATCH_WITHDRAWN ? find_own_payment(m, o, false) : standing_booking(m, o);
 }
 
 /* ---- returns ---- */
@@ -121,13 +130,15 @@ void match_take_return(struct match *m, struct match_item *item, struct match_or
     }
     struct booked *b = find_booking(m, item, o);
     if (b == NULL) {
-        const char *state = o->state == MATCH_BOOKED || shares_is_cancelled(m, o)
+        const char *state = is_taken_back(m, o)
                                 ? "is returned already"
                                 : "no statement has shown yet; import the one that has it, too";
         item->why = arena_printf(&m->arena, "it returns the order %s of %s, which %s", o->id,
                                  o->who, state);
     } else if (item->is_decided || !match_wait_if_entered(m, item, o->who)) {
-        shares_return(m, item, b, return_code_prefer(return_code_of(item->payment), o->rejection));
+        /* The reason of one order must not hide that the reason of another is unknown. */
+        const char *rejection = (b->order != NULL ? b->order : o)->rejection;
+        shares_return(m, item, b, return_code_prefer(return_code_of(item->payment), rejection));
         settle_with_fee(m, item, -o->cents);
     }
 }
@@ -150,9 +161,8 @@ static bool awaits_take_back(struct match *m, const struct match_item *item,
 {
     const char *code = return_code_of(item->payment);
     return o->rejection != NULL && (code == NULL || strcmp(code, o->rejection) == 0) &&
-           (match_is_rejected(o)
-                ? match_is_near_due(o, item->line->day) && !shares_is_cancelled(m, o)
-                : standing_booking(m, o) != NULL);
+           (match_is_rejected(o) ? match_is_near_due(o, item->line->day) && !is_taken_back(m, o)
+                                 : standing_booking(m, o) != NULL);
 }
 
 static bool may_be_returned(struct match *m, const struct match_item *item,
@@ -176,8 +186,7 @@ static bool is_rival(const struct match *m, const struct match_order *a,
 bool match_returns_in_place_of(const struct match *m, const struct match_order *own,
                                const struct match_order *named)
 {
-    return named->state == MATCH_BOOKED && standing_booking(m, named) == NULL &&
-           !is_rival(m, own, named);
+    return is_taken_back(m, named) && !is_rival(m, own, named);
 }
 
 struct match_order *match_find_returned(struct match *m, struct match_item *item,

@@ -1,8 +1,9 @@
 /* import_property [--seed S] [--count N] [--verbose]
  *
- * A treasurer imports the statements of world.h for 150 days. She downloads at any hour, imports old
- * files again, changes the format once, and errs in one decision of ten. In half of the seeds she also
- * leaves gaps, filters files or downloads parts of days. invariants.h lists what must hold. */
+ * A treasurer imports the statements of world.h for 150 days. She downloads at any hour, imports
+ * old files again, changes the format once, and errs in one decision of ten. In half of the seeds
+ * she also leaves gaps, filters files or downloads parts of days. invariants.h lists what must
+ * hold. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -208,7 +208,8 @@ bool is_in_doubt(const struct treasurer *t, int who)
     return false;
 }
 
-/* What the bank does with an order is certain. A transfer or a return counts once it is recorded. */
+/* What the bank does with an order is certain. A transfer or a return counts once it is
+ * recorded. */
 static bool is_certain(const struct truth *truth)
 {
     return truth->order != NULL && (truth->reason == NULL || is_rejected(truth));

@@ -1,12 +1,13 @@
 /* Compares the treasurer's books in import_property.c with what truly happened.
  *
  * 1. No movement is recorded twice, and a repeated import changes nothing.
- * 2. The first balance, the lines and the gap add up to the latest balance. office.c checks that each
- *    line is assigned in full or waits.
+ * 2. The first balance, the lines and the gap add up to the latest balance. office.c checks that
+ *    each line is assigned in full or waits.
  * 3. Overlapping downloads miss nothing.
  * 4. No key assigns an order, a return or a fee to the wrong party.
- * 5. Nobody is debited after a recorded objection or for more than she owes, unless one of her lines is
- *    misassigned or unidentified. The export is played here, from the ledger and from what waits.
+ * 5. Nobody is debited after a recorded objection or for more than she owes, unless one of her
+ *    lines is misassigned or unidentified. The export is played here, from the ledger and from what
+ *    waits.
  * 6. One complete file and the right decisions make every debt right. */
 #ifndef TESTS_UNIT_APPS_FORMATS_BANK_INVARIANTS_H
 #define TESTS_UNIT_APPS_FORMATS_BANK_INVARIANTS_H
@@ -36,7 +37,8 @@ void demand(const struct treasurer *t, bool holds, const char *invariant);
 void check_lines(const struct treasurer *t);
 void check_nothing_is_missing(struct treasurer *t);
 
-/* Of the shares from that one on. Returns how many transfers a key has given to the wrong member. */
+/* Of the shares from that one on. Returns how many transfers a key has given to the wrong
+ * member. */
 size_t check_keys(const struct treasurer *t, size_t first_share);
 
 const struct row *row_of(const struct treasurer *t, const struct office_line *line);

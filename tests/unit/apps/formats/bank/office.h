@@ -1,8 +1,9 @@
 /* An office for tests: a ledger in memory, and imports into it.
  *
- * Each import reads the ledger afresh, and only as far back as `concordat bank import` does. Its steps
- * are applied under the rules of the module `bank`, and one that the contract would refuse fails the
- * cmocka test. As in the directory, only the details of what waits or was decided are kept. */
+ * Each import reads the ledger afresh, and only as far back as `concordat bank import` does. Its
+ * steps are applied under the rules of the module `bank`, and one that the contract would refuse
+ * fails the cmocka test. As in the directory, only the details of what waits or was decided are
+ * kept. */
 #ifndef TESTS_UNIT_APPS_FORMATS_BANK_OFFICE_H
 #define TESTS_UNIT_APPS_FORMATS_BANK_OFFICE_H
 

@@ -183,6 +183,17 @@ static void a_later_equal_debit_may_take_the_place_of_a_returned_one(void **stat
                   "RETURN02 c01 -1000 returns LATER001 AM04;");
 }
 
+static void a_return_and_an_equal_take_back_may_change_places(void **state)
+{
+    begin_booked();
+    reject((size_t)(add_order("DD2", "c01", 1000, AUGUST(27)) - office.orders), "AM04");
+    assign("CREDIT01", "DD2-1");
+    assert_import(CAMT(20, 28, 0, "20 -10 RETURN01 " ONE(MANDATE("M-1")), "27 10 CREDIT01",
+                       "28 -10 RETURN02 " ONE(ID("DD2-1"))),
+                  "CREDIT01 c01 1000;RETURN01 c01 -1000 returns CREDIT01 AM04;RETURN02 c01 -1000 "
+                  "returns BATCH001#1;");
+}
+
 static void equal_transfers_are_a_question(void **state)
 {
     begin_booked();
@@ -224,6 +235,7 @@ int main(void)
         cmocka_unit_test_setup(a_near_amount_only_suggests_and_names_the_debtor, begin),
         cmocka_unit_test_setup(equal_debits_are_interchangeable, begin),
         cmocka_unit_test_setup(a_later_equal_debit_may_take_the_place_of_a_returned_one, begin),
+        cmocka_unit_test_setup(a_return_and_an_equal_take_back_may_change_places, begin),
         cmocka_unit_test_setup(equal_transfers_are_a_question, begin),
         cmocka_unit_test_setup(a_whole_batch_is_returned_only_by_a_word_and_holds_nobody, begin),
     };

@@ -1,5 +1,5 @@
-/* scale_test [COUNT]: imports of that many lines or orders take linear time. Each would take far more
- * than its limit if an item searched all others. The largest import has a COUNT of 200000. */
+/* scale_test [COUNT]: imports of that many lines or orders take linear time. Each would take far
+ * more than its limit if an item searched all others. The largest import has a COUNT of 200000. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

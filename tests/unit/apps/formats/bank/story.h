@@ -8,8 +8,9 @@
 
 #define AUGUST(day) (AUGUST_17 - 17 + (day))
 
-/* c01 has the account ANN and the mandate M-1, c02 has BOB and M-2. p02 shares BOB; c03 and home have
- * no account. CT1-1 pays p02 7 EUR; DD1-1 and DD1-2 collect 10 EUR of c01 and 20 EUR of c02. */
+/* c01 has the account ANN and the mandate M-1, c02 has BOB and M-2. p02 shares BOB; c03 and home
+ * have no account. CT1-1 pays p02 7 EUR; DD1-1 and DD1-2 collect 10 EUR of c01 and 20 EUR of
+ * c02. */
 extern struct office office;
 enum { CT1_1, DD1_1, DD1_2 };
 
