@@ -1,5 +1,5 @@
-/* scale_test [COUNT]: imports of that many lines or orders take linear time. Each would take far
- * more than its limit if an item searched all others. The largest import has a COUNT of 200000. */
+/* scale_test [COUNT]: an import of that many lines or orders takes linear time. Each test limits
+ * its CPU time for one of them. One call of `bank import` takes up to 200000. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,14 @@
 #include "apps/formats/bank/statement.h"
 #include "tests/unit/apps/formats/bank/office.h"
 
-enum { CENTS = 3000, DAY = 20700, MICROSECONDS_PER_ITEM_MAX = 250 };
+enum { CENTS = 3000, DAY = 20700 };
+
+/* Without a sanitizer, the slowest test takes about 50. */
+#ifdef __SANITIZE_ADDRESS__
+enum { MICROSECONDS_PER_ITEM_MAX = 1500 };
+#else
+enum { MICROSECONDS_PER_ITEM_MAX = 250 };
+#endif
 
 #define PRINT(array, ...) ((void)snprintf((array), sizeof(array), __VA_ARGS__))
 
