@@ -17,16 +17,6 @@ static bool is_before(const json_t *dated, int32_t floor)
     return rules_day_parse(session_text(json_get_text_or_null(dated, "day")), &day) && day < floor;
 }
 
-static bool waits(const json_t *entry)
-{
-    JSON_EACH (payment, json_object_get(entry, "payments")) {
-        if (kept_entries_waits(payment)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 err expired_entries_find(struct expired_entries *e)
 {
     e->old = json_array();
@@ -35,7 +25,7 @@ err expired_entries_find(struct expired_entries *e)
     for (size_t i = 0; i < json_array_size(statements); i++) {
         const json_t *entries = json_object_get(json_array_get(statements, i), "entries");
         JSON_EACH (entry, entries) {
-            if (is_before(entry, e->floor) && waits(entry)) {
+            if (is_before(entry, e->floor) && kept_entries_has_waiting(entry)) {
                 json_array_append(e->old, json_object_get(entry, "day"));
             }
         }
@@ -65,7 +55,7 @@ static bool delete_assigned(struct expired_entries *e)
         json_t *entries = json_object_get(statement, "entries");
         for (size_t i = json_array_size(entries); i-- > 0;) {
             const json_t *entry = json_array_get(entries, i);
-            if (is_before(entry, e->floor) && !waits(entry)) {
+            if (is_before(entry, e->floor) && !kept_entries_has_waiting(entry)) {
                 json_array_remove(entries, i);
                 has_deleted = true;
             }

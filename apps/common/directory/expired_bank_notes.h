@@ -28,8 +28,7 @@ err expired_entries_find(struct expired_entries *e) ERR_MUST_USE;
 size_t expired_entries_count(const struct expired_entries *e);
 
 /* Deletes the assigned entries from before the floor, and the decisions except those of these
- * entries' days. The folder is
- * locked since they were found. IO. */
+ * entries' days. The folder is locked since they were found. IO. */
 err expired_decisions_delete(struct expired_entries *e) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */

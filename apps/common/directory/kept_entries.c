@@ -60,6 +60,26 @@ bool kept_entries_waits(const json_t *payment)
     return json_array_size(json_object_get(payment, "open")) > 0;
 }
 
+bool kept_entries_has_waiting(const json_t *entry)
+{
+    JSON_EACH (payment, json_object_get(entry, "payments")) {
+        if (kept_entries_waits(payment)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kept_entries_may_be_forgotten(const json_t *entry)
+{
+    return json_get_bool(entry, "may_be_forgotten");
+}
+
+void kept_entries_mark_forgotten(json_t *entry)
+{
+    json_object_set_new(entry, "may_be_forgotten", json_true());
+}
+
 static void note_day(void *context, const json_t *entry, json_t *payment)
 {
     const char **oldest = context;
@@ -168,6 +188,18 @@ static void erase(void *context, const json_t *entry, json_t *payment)
     erasing->changed = true;
 }
 
+static void mark_doubtful(struct erasing *erasing, const json_t *statement)
+{
+    JSON_EACH (entry, json_object_get(statement, "entries")) {
+        JSON_EACH (payment, json_object_get(entry, "payments")) {
+            if (link_of(erasing->identity, payment) != PAYMENT_NOT_HERS) {
+                kept_entries_mark_forgotten(entry);
+                erasing->changed = true;
+            }
+        }
+    }
+}
+
 err kept_entries_forget(struct folder *folder, const struct bank_identity *identity,
                         struct errtext *reterr)
 {
@@ -175,6 +207,9 @@ err kept_entries_forget(struct folder *folder, const struct bank_identity *ident
     struct erasing erasing = {.identity = identity};
     TRY(kept_entries_load(folder, &file, reterr));
     visit_all(file, erase, &erasing);
+    JSON_EACH (statement, json_object_get(file, "statements")) {
+        mark_doubtful(&erasing, statement);
+    }
     const err e = erasing.changed ? kept_entries_save(folder, file, reterr) : err_ok();
     json_decref(file);
     return e;

@@ -26,6 +26,11 @@ void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, voi
 
 /* Otherwise it is assigned, and is kept for a while in case that is undone. */
 bool kept_entries_waits(const json_t *payment);
+bool kept_entries_has_waiting(const json_t *entry);
+
+/* The entry may be that of an erased person, so it goes as soon as it is assigned. Accepts NULL. */
+bool kept_entries_may_be_forgotten(const json_t *entry);
+void kept_entries_mark_forgotten(json_t *entry);
 
 /* The day of the oldest waiting entry in the file, which owns the text; NULL if it has none. */
 const char *kept_entries_oldest(const json_t *file);

@@ -149,14 +149,14 @@ static bool read_details(struct bank_kept *k, const json_t *statement, const jso
     return is_valid;
 }
 
-static void take(struct bank_kept *k, const json_t *entry, struct bank_line *line)
+static void take(struct bank_kept *k, json_t *entry, struct bank_line *line)
 {
     map_put(&k->taken, ADDRESS(entry), line);
-    map_put(&k->stored, ADDRESS(line), line);
+    map_put(&k->stored, ADDRESS(line), entry);
 }
 
 /* A preview may have stored an entry whose name another line has got since. */
-static bool add_details(struct bank_kept *k, const json_t *statement, const json_t *entry)
+static bool add_details(struct bank_kept *k, const json_t *statement, json_t *entry)
 {
     const struct bank_account *a = k->account;
     for (size_t i = 0; i < a->count; i++) {
@@ -165,7 +165,7 @@ static bool add_details(struct bank_kept *k, const json_t *statement, const json
         if (line == NULL || strcmp(line->digest, json_get_text(entry, "digest")) != 0) {
             continue;
         }
-        line->lacks_contracts = !has_all_contracts(a, statement);
+        line->lacks_contracts |= !has_all_contracts(a, statement);
         if (!line->lacks_contracts) {
             take(k, entry, line);
         }
@@ -188,15 +188,18 @@ static struct bank_line *find_recorded(const struct bank_kept *k,
             map_get(&k->stored, ADDRESS(line)) != NULL) {
             continue;
         }
-        if (strcmp(line->digest, row->digest) == 0) {
+        if (strcmp(line->name, row->bank_ref) == 0) {
             return line;
         }
-        equal = account->state.source[0] != '\0' ? line : equal;
+        if (strcmp(line->digest, row->digest) == 0 ||
+            (equal == NULL && account->state.source[0] != '\0')) {
+            equal = line;
+        }
     }
     return equal;
 }
 
-static bool convert(struct bank_kept *k, const json_t *statement, const json_t *entry)
+static bool convert(struct bank_kept *k, const json_t *statement, json_t *entry)
 {
     struct bank_account *a = k->account;
     struct arena *arena = &a->tables->arena;
@@ -209,13 +212,13 @@ static bool convert(struct bank_kept *k, const json_t *statement, const json_t *
         return false;
     }
     download_digest(&k->salt, &row->details, row->digest);
+    row->bank_ref = arena_text(arena, match_line_name(ref));
     struct line_account *account = bank_account_lines_of(a, json_get_text(statement, "account"));
     struct bank_line *line = find_recorded(k, account, row);
     if (line == NULL) {
         line = row;
-        line->bank_ref = arena_text(arena, match_line_name(ref));
         line->rest = line->cents;
-        line->is_new = true;
+        line->is_new = line->is_kept = true;
         line->is_mixed = line->details.is_itemized; /* its other payments are not known */
         lines_add(account, line);
     } else if (line->rest != 0) {
@@ -298,7 +301,13 @@ struct storing {
     int32_t assigned_since;
     json_t *statements;
     struct map by_file, by_line, by_payment; /* their values are in `statements` */
+    struct map by_name;                      /* the lines in memory */
 };
+
+static bool may_be_forgotten(const struct storing *s, const struct bank_line *line)
+{
+    return kept_entries_may_be_forgotten(map_get(&s->kept->stored, ADDRESS(line)));
+}
 
 static json_t *statement_for(struct storing *s, const char *file)
 {
@@ -321,6 +330,9 @@ static json_t *entry_for(struct storing *s, const struct bank_line *line)
             json_pack("{s:s,s:s,s:s,s:I,s:b,s:[]}", "ref", line->name, "digest", line->digest,
                       "day", bank_tables_day(s->kept->account->tables, line->day), "cents",
                       (json_int_t)line->cents, "itemized", line->details.is_itemized, "payments");
+        if (may_be_forgotten(s, line)) {
+            kept_entries_mark_forgotten(entry);
+        }
         json_array_append_new(entries_of(statement_for(s, line->details.file)), entry);
         map_put(&s->by_line, ADDRESS(line), entry);
     }
@@ -331,9 +343,8 @@ static json_t *entry_for(struct storing *s, const struct bank_line *line)
 static json_t *payment_for(struct storing *s, const struct bank_line *line,
                            const struct camt_payment *p)
 {
-    const bool is_converted = line->is_new && map_get(&s->kept->stored, ADDRESS(line)) != NULL;
     if (p->cents == 0 || line->account == NULL || line->is_struck || line->lacks_contracts ||
-        (is_converted && !s->is_recorded)) {
+        (line->is_kept && !s->is_recorded)) {
         return NULL;
     }
     json_t *payment = map_get(&s->by_payment, ADDRESS(p));
@@ -358,7 +369,9 @@ static void add_waiting(struct storing *s, const struct match_item *item)
 static void add_step(struct storing *s, const struct match *m, const struct match_step *step)
 {
     const struct match_item *item = step->item;
-    if (!item->is_decided && step->former == NULL && step->refusal == NULL) {
+    const bool is_doubtful = item->is_decided || step->former != NULL;
+    const bool is_done_with = s->is_recorded && may_be_forgotten(s, item->line);
+    if (step->refusal == NULL && (!is_doubtful || is_done_with)) {
         return;
     }
     json_t *payment = payment_for(s, item->line, item->payment);
@@ -366,7 +379,8 @@ static void add_step(struct storing *s, const struct match *m, const struct matc
         return;
     }
     const char *who = match_bare(m, step->booking.who);
-    json_object_set_new(payment, "named", json_pack("[s]", who));
+    json_object_update_missing_new(payment, json_pack("{s:[]}", "named"));
+    json_array_append_new(json_object_get(payment, "named"), json_string(who));
     if (step->refusal != NULL && json_array_size(json_object_get(payment, "open")) == 0) {
         struct match_item refused = *item;
         refused.why = step->refusal;
@@ -379,16 +393,14 @@ static void add_step(struct storing *s, const struct match *m, const struct matc
 static void add_stored(struct storing *s, const struct bank_line *line)
 {
     const struct line_details *d = &line->details;
-    for (size_t i = 0; i < d->count && line->day >= s->assigned_since; i++) {
+    if (line->day < s->assigned_since || may_be_forgotten(s, line)) {
+        return;
+    }
+    for (size_t i = 0; i < d->count; i++) {
         if (d->payments[i].no != 0 || !d->is_itemized) {
             (void)payment_for(s, line, &d->payments[i]);
         }
     }
-}
-
-static void note_waiting(void *waits, const json_t *entry, json_t *payment)
-{
-    *(bool *)waits |= kept_entries_waits(payment);
 }
 
 static bool stays(const struct storing *s, const json_t *statement, const json_t *entry)
@@ -397,17 +409,24 @@ static bool stays(const struct storing *s, const json_t *statement, const json_t
     if (!json_get_bool(statement, "recorded")) {
         return line == NULL || (line->is_new && !s->is_recorded);
     }
-    json_auto_t *alone = json_pack("{s:[O]}", "entries", entry);
-    bool waits = false;
-    int32_t day = INT32_MAX;
-    kept_entries_each(alone, note_waiting, &waits);
-    lower_to_day_of(entry, &day);
     if (line != NULL) {
         return false;
     }
-    /* All waiting lines were read, so one that still seems to wait was never recorded. */
-    const bool is_of_others = !has_all_contracts(s->kept->account, statement);
-    return waits ? is_of_others : day >= s->assigned_since;
+    const struct bank_line *named = map_get(&s->by_name, bytes_text(json_get_text(entry, "ref")));
+    const bool is_its_line =
+        named != NULL && strcmp(named->digest, json_get_text(entry, "digest")) == 0;
+    if (is_its_line && named->is_new) {
+        return false;
+    }
+    const bool is_of_others =
+        !has_all_contracts(s->kept->account, statement) || (is_its_line && named->rest != 0);
+    if (is_of_others && kept_entries_has_waiting(entry)) {
+        return true;
+    }
+    /* It is assigned, or the requests that record it are not signed yet. */
+    int32_t day = INT32_MAX;
+    lower_to_day_of(entry, &day);
+    return day >= s->assigned_since && !kept_entries_may_be_forgotten(entry);
 }
 
 static err replace(struct storing *s, size_t index)
@@ -453,8 +472,9 @@ err bank_kept_store(struct bank_kept *k, const struct match *m, bool is_recorded
         add_step(&s, m, &m->steps[i]);
     }
     for (size_t i = 0; i < m->account_count; i++) {
-        for (size_t at = 0; at < m->accounts[i]->lines.count && k->stored.count > 0; at++) {
-            const struct bank_line *line = m->accounts[i]->lines.at[at];
+        for (size_t at = 0; at < m->accounts[i]->lines.count; at++) {
+            struct bank_line *line = m->accounts[i]->lines.at[at];
+            map_put(&s.by_name, bytes_text(line->name), line);
             if (map_get(&k->stored, ADDRESS(line)) != NULL) {
                 add_stored(&s, line);
             }
@@ -469,6 +489,7 @@ err bank_kept_store(struct bank_kept *k, const struct match *m, bool is_recorded
     map_done(&s.by_file);
     map_done(&s.by_line);
     map_done(&s.by_payment);
+    map_done(&s.by_name);
     return e;
 }
 

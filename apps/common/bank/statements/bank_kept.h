@@ -16,7 +16,7 @@ struct bank_kept {
     json_t *files[MATCH_CONTRACTS_MAX]; /* as they were read */
     json_t *saved[MATCH_CONTRACTS_MAX]; /* as they are now */
     struct map taken;                   /* the entries whose lines are in memory, by address */
-    struct map stored;                  /* those lines, likewise */
+    struct map stored;                  /* the entry of each such line, likewise */
 };
 
 /* With `stores`, a missing salt is stored. The caller frees *ret either way. CORRUPT, IO. */

@@ -227,10 +227,15 @@ static err take_aside(struct bank_tables *b, void *ctx, const json_t *key, const
 err bank_lines_read_since(struct bank_lines *l, struct bank_tables *b, size_t contract,
                           int32_t since)
 {
-    const struct reading r = {l, contract};
-    const char *day = bank_tables_day(b, since);
-    TRY(read_where(b, "bank_line", "day", ROW_AT_LEAST, day, take_line, r));
-    return read_where(b, "bank_aside", "day", ROW_AT_LEAST, day, take_aside, r);
+    return read_where(b, "bank_line", "day", ROW_AT_LEAST, bank_tables_day(b, since), take_line,
+                      (struct reading){l, contract});
+}
+
+err bank_lines_read_asides(struct bank_lines *l, struct bank_tables *b, size_t contract,
+                           int32_t since)
+{
+    return read_where(b, "bank_aside", "day", ROW_AT_LEAST, bank_tables_day(b, since), take_aside,
+                      (struct reading){l, contract});
 }
 
 /* ---- names ---- */

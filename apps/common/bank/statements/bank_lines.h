@@ -32,10 +32,10 @@ err bank_lines_read_accounts(struct bank_lines *l, struct bank_tables *b,
                              size_t contract) ERR_MUST_USE;
 err bank_lines_read_waiting(struct bank_lines *l, struct bank_tables *b,
                             size_t contract) ERR_MUST_USE;
-
-/* Also reads what is set aside of them. */
 err bank_lines_read_since(struct bank_lines *l, struct bank_tables *b, size_t contract,
                           int32_t since) ERR_MUST_USE;
+err bank_lines_read_asides(struct bank_lines *l, struct bank_tables *b, size_t contract,
+                           int32_t since) ERR_MUST_USE;
 
 /* NULL if no line of that name was read. */
 struct bank_line *bank_lines_find(const struct bank_lines *l, size_t contract, struct bytes name);

@@ -47,6 +47,32 @@ static err lower_for_word(struct bank_account *a, const struct match_word *w, in
     return err_ok();
 }
 
+static bool has_contract(const struct bank_account *a, const char *name)
+{
+    for (size_t i = 0; i < a->count; i++) {
+        if (strcmp(a->tables[i].law.name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A payment that is booked in a contract outside this import would seem to wait. */
+static err read_asides(struct bank_account *a, size_t contract, int32_t since)
+{
+    struct bank_lines *l = &a->lines;
+    const size_t first = l->aside_count;
+    TRY(bank_lines_read_asides(l, &a->tables[contract], contract, since));
+    for (size_t i = first; i < l->aside_count; i++) {
+        const struct match_aside *aside = &l->asides[i];
+        struct bank_line *line = bank_lines_find(l, contract, match_line_name(aside->ref));
+        if (line != NULL && aside->booked_in != NULL && !has_contract(a, aside->booked_in)) {
+            line->lacks_contracts = true;
+        }
+    }
+    return err_ok();
+}
+
 static err read_lines(const struct bank_recording *r, const struct bank_kept *kept, struct match *m)
 {
     struct bank_account *a = kept->account;
@@ -68,6 +94,7 @@ static err read_lines(const struct bank_recording *r, const struct bank_kept *ke
     for (size_t i = 0; i < a->count; i++) {
         TRY(bank_account_forward(
             a, i, bank_lines_read_since(&a->lines, &a->tables[i], i, m->lines_since)));
+        TRY(bank_account_forward(a, i, read_asides(a, i, m->lines_since)));
     }
     return err_ok();
 }
@@ -95,10 +122,15 @@ static err read_used_names(struct bank_account *a, int32_t since)
 /* ---- recording ---- */
 
 /* Banks give what arrives in the evening or on a holiday the date of the next business day. */
+static int32_t last_plausible_day(void)
+{
+    return sepa_business_day(bank_today() + 1);
+}
+
 static err check_not_future(struct bank_account *a)
 {
     struct bank_tables *b = a->tables;
-    const int32_t plausible = sepa_business_day(bank_today() + 1);
+    const int32_t plausible = last_plausible_day();
     for (size_t i = 0; i < a->camt->statement_count; i++) {
         const struct camt_statement *s = &a->camt->statements[i];
         if (s->format == CAMT_TABLE && s->count > 0 && s->closing_day > plausible) {
@@ -109,6 +141,20 @@ static err check_not_future(struct bank_account *a)
         }
     }
     return err_ok();
+}
+
+static void warn_of_future_lines(struct bank_account *a)
+{
+    const struct line_list future =
+        lines_between(a->own->lines, last_plausible_day() + 1, CIVIL_DAY_MAX);
+    for (size_t i = future.count; i-- > 0;) {
+        if (future.at[i]->is_new) {
+            report_warning("entries are dated in the future, up to %s; check that the file is a "
+                           "statement and not a forecast",
+                           bank_tables_day(a->tables, future.at[i]->day));
+            return;
+        }
+    }
 }
 
 static void settle_gap(const struct bank_recording *r, struct line_account *account, bool is_own)
@@ -138,6 +184,7 @@ err bank_recording_run(struct bank_recording *r, struct bank_kept *kept, struct 
             return err_ok();
         }
     }
+    warn_of_future_lines(a);
     downloads_add_details(a->camt, a->own, &a->tables->arena, &r->unstated);
     for (size_t i = 0; i < l->account_count; i++) {
         settle_gap(r, l->accounts[i], l->accounts[i] == a->own);

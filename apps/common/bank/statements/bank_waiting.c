@@ -3,10 +3,88 @@
 #include <stdio.h>
 
 #include "apps/common/directory/kept_entries.h"
+#include "apps/formats/bank/kept.h"
 #include "apps/formats/text/shell_word.h"
 #include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
+
+#define ADDRESS(pointer) bytes_of((const void *)&(pointer), sizeof(void *))
+
+/* Release 0.6 gave this reason to the steps that it wrote to a file for signing. */
+#define UNSIGNED_STEP "it can be booked now"
+
+/* ---- reading ---- */
+
+static void lower_to_day(void *day, const json_t *entry, json_t *payment)
+{
+    int32_t own = 0;
+    if (kept_read_day(entry, "day", &own) && own < *(int32_t *)day) {
+        *(int32_t *)day = own;
+    }
+}
+
+struct settling {
+    struct bank_waiting *waiting;
+    size_t contract;
+    struct map booked; /* by reference */
+};
+
+static const struct bank_line *line_of(const struct settling *s, const json_t *entry,
+                                       const char *ref)
+{
+    const struct bank_line *line =
+        bank_lines_find(&s->waiting->lines, s->contract, match_line_name(ref));
+    int32_t day = 0;
+    const bool is_same = line != NULL && kept_read_day(entry, "day", &day) && line->day == day &&
+                         line->cents == json_get_int(entry, "cents");
+    return is_same ? line : NULL;
+}
+
+static void drop_settled_parts(void *settling, const json_t *entry, json_t *payment)
+{
+    struct settling *s = settling;
+    json_t *open = json_object_get(payment, "open");
+    for (size_t i = json_array_size(open); i-- > 0;) {
+        const json_t *part = json_array_get(open, i);
+        const char *ref = json_get_text(part, "ref");
+        const struct bank_line *line = line_of(s, entry, ref);
+        const bool is_signed = strcmp(json_get_text(part, "why"), UNSIGNED_STEP) == 0 &&
+                               map_get(&s->booked, bytes_text(ref)) != NULL;
+        if (is_signed || (line != NULL && line->rest == 0)) {
+            json_array_remove(open, i);
+        } else if (line != NULL) {
+            map_put(&s->waiting->converted, ADDRESS(line), s->waiting);
+        }
+    }
+}
+
+/* After --out, an entry of release 0.6 stays in the file although the ledger may have it by now. */
+static err drop_settled(struct bank_waiting *w, struct bank_tables *b, size_t contract,
+                        const json_t *file)
+{
+    json_auto_t *unconverted = json_array();
+    int32_t since = CIVIL_DAY_MAX;
+    JSON_EACH (statement, json_object_get(file, "statements")) {
+        if (!json_get_bool(statement, "recorded")) {
+            json_array_append(unconverted, statement);
+            kept_entries_each(statement, lower_to_day, &since);
+        }
+    }
+    if (since == CIVIL_DAY_MAX) {
+        return err_ok();
+    }
+    TRY(bank_lines_read_since(&w->lines, b, contract, since));
+    struct settling s = {.waiting = w, .contract = contract};
+    for (size_t i = 0; i < b->booking_count; i++) {
+        map_put(&s.booked, bytes_text(b->bookings[i].ref), b);
+    }
+    JSON_EACH (statement, unconverted) {
+        kept_entries_each(statement, drop_settled_parts, &s);
+    }
+    map_done(&s.booked);
+    return err_ok();
+}
 
 err bank_waiting_read(struct bank_waiting *w, struct bank_tables *b)
 {
@@ -20,7 +98,8 @@ err bank_waiting_read(struct bank_waiting *w, struct bank_tables *b)
         json_array_append_new(w->files, file);
     }
     TRY(bank_lines_read_accounts(&w->lines, b, contract));
-    return bank_lines_read_waiting(&w->lines, b, contract);
+    TRY(bank_lines_read_waiting(&w->lines, b, contract));
+    return drop_settled(w, b, contract, file);
 }
 
 /* ---- elements ---- */
@@ -216,7 +295,9 @@ json_t *bank_waiting_list(const struct bank_waiting *w, struct bank_tables *b)
         lines_sort(lines);
         for (size_t k = 0; k < lines.count; k++) {
             const struct bank_line *line = lines.at[k];
-            add_line(b, line, map_get(&index, key_of(b, line->name, line->digest)), list);
+            if (line->rest != 0 && map_get(&w->converted, ADDRESS(line)) == NULL) {
+                add_line(b, line, map_get(&index, key_of(b, line->name, line->digest)), list);
+            }
         }
     }
     return list;
@@ -245,5 +326,6 @@ void bank_waiting_done(struct bank_waiting *w)
 {
     bank_lines_done(&w->lines);
     json_decref(w->files);
+    map_done(&w->converted);
     *w = (struct bank_waiting){0};
 }

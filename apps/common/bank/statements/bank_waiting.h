@@ -10,10 +10,11 @@ struct bank_waiting {
     struct bank_lines lines;
     json_t *files; /* of the folders */
     size_t contract_count;
+    struct map converted; /* the lines that an entry of release 0.6 still stands for, by address */
 };
 
 /* Reads a contract's waiting lines, and its folder. A contract without lines has only the entries
- * that release 0.6 has kept. DENIED, CORRUPT. */
+ * that release 0.6 has kept; these need its bookings. DENIED, CORRUPT. */
 err bank_waiting_read(struct bank_waiting *w, struct bank_tables *b) ERR_MUST_USE;
 
 /* A new array, by day, of {ref, day, amount, name, iban, text, why, suggestion?, likely, named,

@@ -252,6 +252,7 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
         }
         e = pack(b, p, &events[done], together);
         done += together;
+        e = !failed(e) && events[done - 1].ends_request ? send_parcel(b, p) : e;
         progress_show(&progress, done - p->fill.events, "");
     }
     e = failed(e) ? e : send_parcel(b, p);
