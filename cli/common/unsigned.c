@@ -36,8 +36,8 @@ static err add(struct unsigned_requests *u, const struct law *const *laws, bool 
         buf_init(&u->lines, LINES_MAX);
     }
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
-    buf_printf(&u->lines, "{\"id\":\"%s\",\"as\":%s,\"atomic\":%s,\"events\":[", id, as,
-               body->atomic ? "true" : "false");
+    buf_printf(&u->lines, "{\"id\":\"%s\",\"as\":%s,\"atomic\":%s,%s\"events\":[", id, as,
+               body->atomic ? "true" : "false", u->are_required ? "\"required\":true," : "");
     for (uint32_t i = 0; i < body->event_count; i++) {
         const struct event *e = &body->events[i];
         const struct law *law = laws[mixed ? i : 0];

@@ -1,7 +1,9 @@
 /* --out FILE or --unsigned FILE: the requests that a command would send, for whoever holds the
  * key, as a page in a browser does. One JSON object a line, in the order of sending:
  *
- *   {"id": HEX, "as": PARTY, "atomic": false, "events": [{"contract", "action", "args"}]} */
+ *   {"id": HEX, "as": PARTY, "atomic": false, "events": [{"contract", "action", "args"}]}
+ *
+ * If a line has "required": true and is rejected, the later ones must not be sent. */
 #ifndef CLI_COMMON_UNSIGNED_H
 #define CLI_COMMON_UNSIGNED_H
 
@@ -22,6 +24,7 @@ const char *unsigned_path(const struct given *g);
 struct unsigned_requests {
     struct buf lines;
     size_t count;
+    bool are_required; /* those that are added now */
 };
 
 /* Adds a body whose events were typed by this law. Fails with INVALID if no version takes their

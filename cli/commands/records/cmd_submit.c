@@ -421,6 +421,14 @@ static err queue_lines(struct submitting *u, const json_t *lines, struct ordered
         request->body.on_behalf = arena_copy(a, e->body.on_behalf);
         memcpy(request->body.request_id, e->body.request_id, REQUEST_ID_SIZE);
         TRY(ordered_submission_add(queue, wire, request));
+        if (!json_is_true(json_object_get(json_array_get(lines, i), "required"))) {
+            continue;
+        }
+        TRY(ordered_submission_flush(queue));
+        if (u->code != EXIT_DONE && i + 1 < json_array_size(lines)) {
+            report_error("the requests after line %zu depend on it, and were not sent", i + 1);
+            break;
+        }
     }
     return ordered_submission_flush(queue);
 }
