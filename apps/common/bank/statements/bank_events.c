@@ -335,9 +335,10 @@ err bank_events_send(struct bank_account *a, struct match *m, struct bank_status
         }
     }
     /* If another import has come first, the names of new lines may stand for other payments. */
-    if (b->settings.writes_unsigned && s.count > 0) {
-        s.events[s.count - 1].ends_request = true;
-    } else if (s.count > 0) {
+    for (size_t i = 0; i < s.count; i++) {
+        s.events[i].is_required = true;
+    }
+    if (!b->settings.writes_unsigned && s.count > 0) {
         TRY(send_recording(&s));
         sent = s.count;
     }

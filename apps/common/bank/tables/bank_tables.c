@@ -137,6 +137,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
     random_bytes(body.request_id, sizeof body.request_id);
     random_bytes(body.salt, sizeof body.salt);
     if (b->settings.writes_unsigned) {
+        b->unsent.are_required = p->of[0]->is_required;
         return unsigned_add_mixed(&b->unsent, p->laws, &body);
     }
     TRY(find_key(b, party, &signer));
@@ -221,8 +222,9 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
         }
         TRY(e);
     }
-    if (p->fill.events > 0 && (p->atomic || count > 1 || p->fill.events == REQUEST_EVENTS ||
-                               !same_signer(events, p->of[0]))) {
+    if (p->fill.events > 0 &&
+        (p->atomic || count > 1 || p->fill.events == REQUEST_EVENTS ||
+         events->is_required != p->of[0]->is_required || !same_signer(events, p->of[0]))) {
         TRY(send_parcel(b, p));
     }
     p->atomic = count > 1;
@@ -252,7 +254,6 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
         }
         e = pack(b, p, &events[done], together);
         done += together;
-        e = !failed(e) && events[done - 1].ends_request ? send_parcel(b, p) : e;
         progress_show(&progress, done - p->fill.events, "");
     }
     e = failed(e) ? e : send_parcel(b, p);

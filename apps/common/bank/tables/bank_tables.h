@@ -88,7 +88,7 @@ struct bank_tables_event {
     const char *action;
     json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
-    bool ends_request;   /* whoever signs can stop if it is rejected */
+    bool is_required;    /* whoever signs the file of --out stops if it is rejected */
     const char *refusal; /* set by bank_tables_send; NULL if the event was accepted */
 };
 
