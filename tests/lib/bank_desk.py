@@ -28,15 +28,17 @@ def read(path: str) -> bytes:
 
 
 class Desk:
-    """The manager of one contract, her list and her bank."""
+    """The manager of one contract, her list and her bank. Contracts of one signer that are
+    imported separately need different numbers for `account`."""
 
-    def __init__(self, bench: Any, contract: str, own: str, parties: list[str]) -> None:
+    def __init__(self, bench: Any, contract: str, own: str, parties: list[str],
+                 account: int = 1) -> None:
         self.bench, self.contract, self.own = bench, contract, own
         self.people = self.path("people.csv")
         self.owner = own  # of the stored list
         self.stores_changes = True  # before each command; otherwise the test stores the list
         self.stored: dict[tuple[str, ...], bytes] = {}  # by the option that names the directory
-        self.ibans = play_bank.write_people(self.people, own, parties)
+        self.ibans = play_bank.write_people(self.people, own, parties, account=account)
         self.bank = play_bank.Bank(self.ibans[own])
         self.day = datetime.date.today() + datetime.timedelta(5)
         self.next_day()
@@ -104,6 +106,12 @@ class Desk:
 def ordered(exported: Any) -> dict[str, int]:
     return {o["who"]: cents(o["amount"]) * (1 if b["way"] == "collect" else -1)
             for b in exported["batches"] for o in b["orders"]}
+
+
+def balances_agree(report: Any) -> bool:
+    """Whether an import leaves all of the bank's latest balance assigned."""
+    account = report["accounts"][0]
+    return bool(account["bank"] == account["ledger"] and account["gap"] == "0.00 EUR")
 
 
 def wallets(desk: Desk, *parties: str) -> list[int]:

@@ -1,4 +1,4 @@
-"""A bank for tests: it takes pain files, keeps one account, and writes camt.053 and pain.002.
+"""A bank for tests: it takes pain files, keeps one account, and writes statements and pain.002.
 
     bank = Bank(iban("FR", 1), style="de")
     orders = bank.take("DD260817-1-3FA9C1.xml")   # checks it, and books it on its day
@@ -21,6 +21,11 @@ import pain_rules
 Day = datetime.date
 CREDITOR = "DE98ZZZ09999999999"  # the identifier that is set aside for tests
 BBAN = {"FR": "{:023d}", "DE": "{:018d}", "AT": "{:016d}", "NL": "TEST{:010d}", "CH": "{:017d}"}
+
+# The export of German savings banks.
+TABLE_HEADINGS = ["Buchungstag", "Buchungstext", "Verwendungszweck", "Mandatsreferenz",
+                  "Kundenreferenz (End-to-End)", "Lastschrift Ursprungsbetrag",
+                  "Beguenstigter/Zahlungspflichtiger", "Kontonummer/IBAN", "Betrag"]
 
 
 @dataclasses.dataclass
@@ -88,9 +93,11 @@ def iban(country: str, number: int) -> str:
 
 
 def write_people(path: str, own: str, parties: Iterable[str],
-                 signed: str = "2020-01-15") -> dict[str, str]:
-    """A list in which everybody has an account and a mandate; returns the IBANs by party."""
-    ibans = {party: iban("FR", n) for n, party in enumerate([own, *parties], 1)}
+                 signed: str = "2020-01-15", account: int = 1) -> dict[str, str]:
+    """A list in which everybody has an account and a mandate; returns the IBANs by party.
+    `account` is the number of the office's."""
+    ibans = {party: iban("FR", n) for n, party in enumerate(parties, 2)}
+    ibans = {own: iban("FR", account)} | ibans
     with open(path, "w", encoding="utf-8", newline="") as f:
         rows = csv.writer(f)
         rows.writerow(["party", "name", "iban", "mandate", "signed", "creditor"])
@@ -110,6 +117,27 @@ def tag(path: str, *content: str) -> str:
 
 def amount(cents: int) -> str:
     return f'<Amt Ccy="EUR">{abs(cents) // 100}.{abs(cents) % 100:02d}</Amt>'
+
+
+def table_row(day: Day, p: Payment) -> list[str]:
+    def figure(cents: int) -> str:
+        return f"{cents / 100:.2f}".replace(".", ",")
+
+    kind = ("LS RUECKBELASTUNG" if p.reason else
+            "EINZELLASTSCHRIFTEINZUG" if p.mandate else "GUTSCHR. UEBERWEISUNG")
+    return [f"{day:%d.%m.%Y}", kind, f"RUECKLASTSCHRIFT {p.reason}" if p.reason else p.text,
+            p.mandate, p.id, figure(abs(p.cents)) if p.fee else "", p.name, p.iban,
+            figure(p.cents - p.fee)]
+
+
+def write_table(path: str, entries: Iterable[Entry]) -> str:
+    """It has no balances, and the newest row comes first."""
+    with open(path, "w", encoding="utf-8", newline="") as f:
+        rows = csv.writer(f, delimiter=";")
+        rows.writerow(TABLE_HEADINGS)
+        for e in sorted(entries, key=lambda e: e.day, reverse=True):
+            rows.writerows(table_row(e.day, p) for p in e.payments)
+    return path
 
 
 def direction(cents: int) -> str:
@@ -280,6 +308,14 @@ class Bank:
                 + tag("BkToCstmrStmt", tag("GrpHdr", tag("MsgId", "1"),
                                            tag("CreDtTm", "2026-01-01T00:00:00Z")), *statements)
                 + "</Document>\n")
+
+    def notify(self, path: str, entry: Entry) -> str:
+        """A camt.054 with the entry's payments."""
+        listed = self.entry(dataclasses.replace(entry, batch=""))
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(tag("Document/BkToCstmrDbtCdtNtfctn/Ntfctn", tag("Acct/Id/IBAN", self.iban),
+                        listed))
+        return path
 
     def write(self, path: str, first: Day | None = None, last: Day | None = None) -> str:
         """One statement; by default from the end of the one before to the last entry."""
