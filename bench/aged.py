@@ -158,7 +158,8 @@ class Decade:
         self.bank.write(str(self.manager.home / "statement.xml"))
         with self.step("book the statement"):
             [report] = self.manager.lines("bank", "import", ENERGY, "statement.xml")
-        expect("the ledger's balance", report["ledger"]["balance"], report["bank"]["balance"])
+        [account] = report["accounts"]
+        expect("the ledger's balance", account["ledger"], account["bank"])
 
     # ---- care and currency ----
 

@@ -1,4 +1,4 @@
-"""Rejected orders, kept entries and former accounts, on the desk of bank_desk.py."""
+"""Rejected orders, waiting lines and former accounts, on the desk of bank_desk.py."""
 import json
 import pathlib
 import shutil
@@ -6,7 +6,7 @@ import zipfile
 from typing import Any
 
 import play_bank
-from bank_desk import OWN, SOLAR, Desk, bill, read, wallets
+from bank_desk import OWN, SOLAR, Desk, balances_agree, bill, read, wallets
 from bank_files import edit, left
 from harness import check, equal
 from play_bank import tag
@@ -130,21 +130,21 @@ def booked_gross(desk: Desk) -> None:
     back = desk.statement()
     equal(states(desk.book(report)), [("home", "withdrawn")], "a rejected order is withdrawn")
     equal(held(desk), ["home"], "its reason puts her on hold")
-    equal([one["waits_for"] for one in desk.book(batch, code=1)["left"]], [debit.id],
+    equal([(one["amount"], one["named"]) for one in desk.book(batch, code=1)["left"]],
+          [("1.62 EUR", ["home"])],
           "her share of the batch waits for its take-back")
     equal(wallets(desk, "bakery", "home"), [0, -HOME_OWES], "only the others have paid")
     equal(len(desk.book(code=1)["kept"]), 1, "an import without a file lists the share")
     told = desk.book(back)
-    equal((told["kept"], told["balance_difference"]), ([], "0.00 EUR"), "the take-back cancels it")
+    equal((told["kept"], told["booked"], balances_agree(told)), ([], [], True),
+          "the take-back cancels it")
     before = desk.records()
     with zipfile.ZipFile(desk.path("mixed.zip"), "w") as archive:
         for number, path in enumerate((back, report, batch)):
             archive.write(path, f"{number}.xml")
     equal(states(desk.book(desk.path("mixed.zip"))), [("home", "withdrawn_before")],
           "an archive may mix reports and statements")
-    check("balances differ by 1.62 EUR" in desk.run("import", batch).stdout,
-          "equal sums beside unequal balances are explained")
-    equal(desk.records(), before, "these imports record nothing")
+    equal(desk.records(), before, "this import records nothing")
 
 
 def reported_late(desk: Desk) -> None:
@@ -192,11 +192,13 @@ def former_account(desk: Desk) -> None:
     new = play_bank.Bank(play_bank.iban("DE", 77))
     new.receive(desk.day, 200, desk.bank.iban, "closing balance")
     for file, amount in (desk.statement(), "-2.00"), (new.write(desk.path("new.xml")), "2.00"):
-        equal([one["amount"] for one in desk.book(file)["own_transfers"]], [f"{amount} EUR"],
+        equal([one["amount"] for one in desk.book(file)["set_aside"]], [f"{amount} EUR"],
               "money between the contract's own accounts needs no decision")
     desk.bank.told = desk.next_day()
     gift = desk.bank.pay(desk.next_day(), 100, desk.ibans["home"], "a gift")
+    loan = desk.bank.pay(desk.day, 300, desk.ibans["home"], "a loan")
     statement = desk.statement()
+    desk.book(statement, f"--assign={loan.ref}=home", code=1)
     for options in (), ("--own", desk.bank.iban):
         equal(desk.book(statement, *options, code=1)["account"], desk.bank.iban,
               f"a former account's statement is read with {options}")
@@ -207,10 +209,14 @@ def former_account(desk: Desk) -> None:
     shutil.copy(key, desk.bench.json("party", "write-profile", "home", "--dir", hers)["key"])
     desk.bench.run("party", "export", "--no-access-log", "--out", out, "--directory",
                    desk.bench.lab.path("directory"), profile=f"{hers}/profile.json")
-    equal([line["text"] for line in map(json.loads, read(out).splitlines())
-           if line["type"] == "bank_entry"], ["a gift"], "her export has her kept entry")
+    equal({line["text"] for line in map(json.loads, read(out).splitlines())
+           if line["type"] == "bank_entry"} & {"a gift", "a loan"}, {"a gift", "a loan"},
+          "her export has the details of a waiting and of an assigned line")
     desk.bench.run("directory", "forget", "home", "--contract", SOLAR, "--owner", OWN, "--force")
     equal([(one["ref"], one["iban"], one["text"]) for one in desk.book(code=1)["kept"]],
           [(gift.ref, "", "")], "erasure leaves only its amount")
+    stored = read(desk.bench.lab.path("directory", SOLAR, "bank-kept.json"))
+    check(desk.ibans["home"].encode() not in stored and b"a loan" not in stored,
+          "also of the assigned line")
     desk.book("--skip", gift.ref)
     equal(desk.book(statement)["left"], [], "a skip needs no file, and is remembered")

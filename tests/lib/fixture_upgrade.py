@@ -90,7 +90,9 @@ def import_statement(bench, said):
                   "--encoding=windows-1252", f"--owner={MANAGER}")
         report = bench.json("bank", "import", "own.community", "statement.csv", "--dry-run",
                             "--mapping=bank.yaml")
-    equal(report["booked"], said["stored"]["bank mapping"], "the bank mapping books the same entry")
+    now, then = ([[one[key] for key in ("day", "amount", "who", "what")] for one in booked]
+                 for booked in (report["booked"], said["stored"]["bank mapping"]))
+    equal(now, then, "the bank mapping books the same entry")
 
 
 def bring_up_to_date(bench, said):

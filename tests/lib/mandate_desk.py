@@ -12,13 +12,14 @@ from bank_files import files
 COLUMNS = ["party", "name", "iban", "mandate", "signed", "creditor", "street", "postcode", "city",
            "country", "vat", "register", "note"]
 DAYS_AHEAD = itertools.count(60, 100)
+ACCOUNTS = itertools.count(900)
 
 
 class MandateDesk(Desk):
     """Its members have mandates of 2020, which no debit of this ledger has used."""
 
     def __init__(self, bench: Any, contract: str, members: list[str], **terms: str) -> None:
-        super().__init__(bench, contract, OWN, members)
+        super().__init__(bench, contract, OWN, members, next(ACCOUNTS))
         deploy_community(bench, contract, **terms)
         admit(self, *members)
         with open(self.people, encoding="utf-8") as f:

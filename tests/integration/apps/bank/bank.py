@@ -11,7 +11,8 @@ import bank_orders
 import harness
 import pain_rules
 import play_bank
-from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, ordered, read, wallets
+from bank_desk import (OWN, SOLAR, SUPPLIER, Desk, Payments, balances_agree, cents, ordered,
+                       read, wallets)
 from bank_files import open_desk, sign, warnings
 from harness import check, equal
 
@@ -172,8 +173,10 @@ def returns(desk: Desk, payments: Payments) -> Payments:
         for party in ("bakery", "roof"):
             bank.give_back(payments[desk.ibans[party]], desk.next_day(), fee=150)
         statement = desk.statement()
-        check(all("--fees" in x["why"] for x in desk.book(statement, code=1)["left"])
-              and desk.book(statement, "--skip", "fees")["skipped"] == "-3.00 EUR"
+        fees = desk.book(statement, code=1)["left"]
+        skipped = desk.book(statement, "--skip", "fees", "--dry-run")["set_aside"]
+        check(all("--fees" in x["why"] for x in fees)
+              and [cents(x["amount"]) for x in skipped] == [-150, -150]
               and desk.book(statement, "--fees", OWN)["equal"]
               and wallets(desk, "bakery", "roof") == [-50220, 45770],
               f"{name}: returns open the debt and the credit again; fees need a bearer")
@@ -188,7 +191,7 @@ def returns(desk: Desk, payments: Payments) -> Payments:
         statement = desk.statement()
         told = desk.book(statement)
         before = desk.records()
-        check(told["ledger"]["balance"] == told["bank"]["balance"]
+        check(balances_agree(told)
               and wallets(desk, "bakery", "home", "roof") == [0, 0, 0]
               and not desk.book(statement)["booked"] and desk.records() == before,
               f"{name}: ordered again and booked; a second import records nothing")
@@ -196,9 +199,7 @@ def returns(desk: Desk, payments: Payments) -> Payments:
         with zipfile.ZipFile(desk.path("all.zip"), "a") as archive:
             archive.write(statement, name + ".xml")
     equal(wallets(desk, OWN), [1555 - 300 * len(play_bank.STYLES)], "the organiser bore the fees")
-    done = desk.run("import", "--json", desk.path("all.zip"), statement, code=1)
-    check("one is missing" in done.stderr, "the archive lacks the statements of the returns")
-    told = json.loads(done.stdout)
+    told = desk.book(desk.path("all.zip"), statement)
     check(told["statements"] == len(play_bank.STYLES) + 1 and not told["booked"],
           "an archive of them all books nothing either")
     return payments
@@ -242,20 +243,17 @@ def transfers(desk: Desk) -> None:
     late = bank.receive(desk.next_day(), 700, desk.ibans["bakery"], pending=True)
     statement = desk.statement()
     done = desk.run("import", statement, code=1)
-    check(f"--assign '{stranger.ref}=WHO'" in done.stdout and "Supplier SA" in done.stdout
+    check(f"WAITING  {stranger.ref}, Supplier SA" in done.stdout
           and "1 booked, 0 there already, 2 not booked, 1 pending" in done.stdout
-          and "are NOT the ledger's" in done.stdout, "what is not known is listed:\n" + done.stdout)
+          and "waiting 44.08 EUR" in done.stdout, "what is not known is listed:\n" + done.stdout)
+    before = desk.records()
     for words in (f"{stranger.ref}=nobody", f"{stranger.ref}0={SUPPLIER}"):
-        check("nothing was booked" in desk.run("import", statement, "--assign", words,
-                                               code=2).stderr, f"--assign {words} is refused")
+        desk.run("import", statement, "--assign", words, code=2)
+    equal(desk.records(), before, "a mistyped party or reference is refused")
     for who in ("roof", SUPPLIER, SUPPLIER):
         desk.book(statement, "--assign", f"{stranger.ref}={who}", "--skip", rent.ref)
     equal(wallets(desk, "home", "roof", SUPPLIER), [500, 0, 0], "assigned wrongly, and corrected")
-    again = desk.run("import", "--json", statement)
-    check(f"--assign '{rent.ref}=WHO'" in again.stderr, "a remembered --skip is named")
-    equal([[one["ref"] for one in told["skipped_earlier"]] for told in
-           (desk.book(statement), desk.book(statement, "--skip", rent.ref))], [[rent.ref], []],
-          "unless the command line repeats it")
+    check(desk.book(statement)["equal"], "a skip is remembered")
     late.pending = False
     told = desk.book(desk.statement(first=first), "--assign", f"{rent.ref}={OWN}")
     check([b["who"] for b in told["booked"]] == [OWN, "bakery"]
@@ -267,9 +265,11 @@ def transfers(desk: Desk) -> None:
     check([x["ref"] for x in told["ledger_only"]] == ["typed"], "what the bank never had is told")
     typed = bank.receive(desk.day, 100, desk.ibans["home"])
     statement = desk.statement(first=first)
-    check("as typed" in desk.book(statement, code=1)["left"][0]["why"]
-          and desk.book(statement, "--skip", typed.ref)["equal"],
-          "a payment that was entered by hand is not booked again")
+    before = wallets(desk, "home")
+    equal([one["suggestion"] for one in desk.book(statement, code=1)["left"]], ["typed"],
+          "a payment that was entered by hand waits")
+    check(desk.book(statement, f"--assign={typed.ref}=typed")["equal"]
+          and wallets(desk, "home") == before, "and is linked to that booking")
 
 
 def without_statement(desk: Desk) -> None:
@@ -287,17 +287,18 @@ def without_statement(desk: Desk) -> None:
     equal(waiting(desk)["entries"], [], "a preview with --no-keep keeps no entry")
     desk.book(statement, code=1)
     desk.book(f"--skip={other}", *preview, code=(0, 1))
-    equal([one["ref"] for one in waiting(desk)["entries"]], [gift, other], "both entries wait")
+    equal([one["ref"] for one in waiting(desk)["entries"]], [other, gift], "both entries wait")
     equal({one["file"] for one in waiting(desk)["entries"] + desk.book(code=1)["kept"]},
           {statement.rpartition("/")[2]}, "a kept entry names its statement")
-    equal([one["likely"] for one in desk.book(code=1)["kept"]], [["bakery", "home"], []],
+    equal([one["likely"] for one in desk.book(code=1)["kept"]], [[], ["bakery", "home"]],
           "the text and the account each suggest somebody")
     with open(desk.people, "a", encoding="utf-8") as f:
         f.write("newcomer,Kim Lee Stranger\n")
-    equal(desk.book("--dry-run", code=1)["kept"][1]["likely"], ["newcomer"],
+    equal(desk.book("--dry-run", code=1)["kept"][0]["likely"], ["newcomer"],
           "a name suggests somebody without an account, whose middle name it lacks")
     desk.book(f"--assign={gift}=home", f"--skip={other}", "--out", desk.path("gift.jsonl"))
-    equal(len(waiting(desk)["entries"]), 1, "an entry waits until its booking is signed")
+    equal([one["text"] for one in waiting(desk)["entries"]], ["rent", "bakery"],
+          "a line waits until its assignment is signed")
     sign(desk, desk.path("gift.jsonl"))
     equal(waiting(desk)["entries"], [], "and no longer")
     desk.book(f"--assign={gift}=bakery")
@@ -307,17 +308,15 @@ def without_statement(desk: Desk) -> None:
     [recent] = [one for one in desk.book("--dry-run")["correctable"] if one["ref"] == gift]
     equal([one["amount"] for one in recent["shares"]], ["4.00 EUR", "5.00 EUR"],
           "it is listed once, with its shares")
-    desk.book(f"--split={gift}=bakery:1", code=1)
-    equal(waiting(desk)["entries"], [], "a correction that fails is not kept")
+    desk.run("import", f"--split={gift}=bakery:1", code=2)
+    equal((waiting(desk)["entries"], credited()), ([], [400, 500]),
+          "a correction that fails changes nothing")
     equal(desk.book(statement)["booked"], [], "its statement books nothing again")
     desk.book(f"--undo={gift}")
     equal(credited(), [0, 0], "it is taken out")
-    equal([one["ref"] for one in desk.book(statement, "--dry-run")["left_out"]], [gift, other],
-          "the statement shows what is left out")
-    orders = desk.bench.lines("row", "list", desk.contract, "bank_item")
-    order = next(row["row"]["ref"] for row in reversed(orders) if "ref" in row["row"])
-    check("nothing was booked" in desk.run("import", f"--assign={order}=home", code=2).stderr,
-          "the booking of an order is not moved")
+    equal([(one["ref"], one["text"]) for one in waiting(desk)["entries"]], [(gift, "bakery")],
+          "and waits again with its details")
+    desk.book(f"--skip={gift}")
 
 
 def foreign_statements(desk: Desk) -> None:
@@ -325,9 +324,11 @@ def foreign_statements(desk: Desk) -> None:
     other = play_bank.Bank(play_bank.iban("NL", 1))
     other.receive(desk.day, 100, desk.ibans["home"])
     desk.bank.receive(desk.next_day(), 100, desk.ibans["home"])
-    done = desk.run("import", desk.statement(), other.write(desk.path("other.xml")), code=2)
+    statement = desk.statement()
+    done = desk.run("import", statement, other.write(desk.path("other.xml")), code=2)
     check("another account" in done.stderr and desk.records() == before,
           "another account's statement stops the import")
+    equal(len(desk.book(statement)["booked"]), 1, "its own is imported alone")
 
 
 def community(bench: Any) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import harness
 import party_keys
 import play_bank
-from bank_desk import Desk
+from bank_desk import Desk, balances_agree
 from harness import check, equal
 
 CARE, RECOVERY = "care.pgb", "care.recovery"
@@ -17,6 +17,7 @@ SIGNERS = (CITY, PAYER, SUCCESSOR, "g1", "g2")
 CONTRACTS = Path(harness.ROOT) / "contracts"
 BOTH = ("--with", RECOVERY)
 FEES = ("--fees", "@fees")
+POSTAGE = 300
 STRANGER = play_bank.iban("NL", 77)
 
 
@@ -44,20 +45,15 @@ def separate_imports(care: Desk, recovery: Desk) -> None:
     statement = care.statement()
     care.book(statement)
     for decision in ((), ("--assign", f"{ref}=els")):
-        [left] = recovery.book(statement, *decision, code=1)["left"]
-        check(left["booked_in"] == CARE and f"--with {CARE}" in left["why"],
-              "the second contract does not book the payment again")
-    recovery.book(statement, "--distinct", ref)
-    check("booked twice" in care.book(statement, code=1)["left"][0]["why"], "a double is reported")
-
+        said = recovery.run("import", statement, *decision, code=2).stderr
+        check(f"--with {CARE}" in said, "the second contract does not book the payment again")
     care.bank.receive(care.next_day(), 5000, care.ibans["noa"])
-    [double] = care.book(care.statement())["double_bookings"]
-    equal((double["ref"], double["also_for"]), (ref, f"{RECOVERY}/els"), "also by a later import")
-    [left] = care.book(statement, *BOTH, code=1)["left"]
-    equal(left["choices"], [f"{CARE}/els", f"{RECOVERY}/els"], "both bookings are offered")
-    for steps in ([("undone", f"{CARE}/els")], []):
+    care.book(care.statement())
+    for steps in ([("undone", f"{CARE}/els"), ("received", f"{RECOVERY}/els")], []):
         equal(booked(care.book(statement, *BOTH, "--assign", f"{ref}={RECOVERY}/els")), steps,
-              "the other one is undone, once")
+              "it moves to the other contract, once")
+    said = care.run("import", f"--assign={ref}=els", code=2).stderr
+    check(f"--with {RECOVERY}" in said, "it moves back only together with that contract")
     for old, new in ((RECOVERY, CARE), (CARE, RECOVERY)):
         equal(booked(care.book(statement, *BOTH, "--assign", f"{ref}={new}/els")),
               [("undone", f"{old}/els"), ("received", f"{new}/els")], "a payment can move")
@@ -65,13 +61,26 @@ def separate_imports(care: Desk, recovery: Desk) -> None:
           "it has repaid the recovery, and is no deposit")
 
 
-def reused_reference(care: Desk, recovery: Desk) -> None:
+def reused_reference(care: Desk, _recovery: Desk) -> None:
     first = care.next_day()
-    for desk, who, cents in ((care, "noa", 1100), (recovery, "els", 1200)):
-        care.bank.receive(care.next_day(), cents, care.ibans[who]).ref = "REUSED-0001"
-        desk.book(care.statement())
+    for cents in 1100, 1200:
+        care.bank.receive(care.next_day(), cents, care.ibans["noa"]).ref = "REUSED-0001"
+        equal(len(care.book(care.statement())["booked"]), 1, "a reference may be used again")
     equal(booked(care.book(care.statement(first=first), *BOTH)), [],
           "two payments with one reference are both found")
+
+
+def both_directions(care: Desk, _recovery: Desk) -> None:
+    """The contract takes further shares of such a line, since its rest proves nothing."""
+    care.bank.style = play_bank.STYLES["at"]  # it states each payment's direction
+    entry = care.bank.receive(care.next_day(), 800, care.ibans["els"])
+    entry.payments.append(play_bank.Payment(-POSTAGE, STRANGER, text="postage"))
+    statement = care.statement()
+    care.bank.style = play_bank.STYLES["fr"]
+    care.book(statement, *BOTH, f"--assign={entry.ref}#1={RECOVERY}/els",
+              f"--assign={entry.ref}#2=@fees")
+    told = care.book(statement, "--directory", care.path("empty"), code=1)
+    equal(booked(told), [], "a payment that the other contract has is not booked again")
 
 
 def joint_import(care: Desk, recovery: Desk) -> None:
@@ -89,7 +98,7 @@ def joint_import(care: Desk, recovery: Desk) -> None:
     halves = (f"--split={ref}={CARE}/els:15", f"--split={ref}={RECOVERY}/els:15")
     care.book(statement, *BOTH, *halves, "--out", care.path("requests"))
     request = json.loads(Path(care.path("requests")).read_text("utf-8"))
-    check(request["atomic"] and [e["contract"] for e in request["events"]] == [CARE, RECOVERY],
+    check(request["atomic"] and {e["contract"] for e in request["events"]} == {CARE, RECOVERY},
           "a split across contracts is one request")
     care.book(statement, *BOTH, *halves)
     equal(booked(recovery.book(statement, "--with", CARE)), [], "either contract can come first")
@@ -104,9 +113,8 @@ def orders(care: Desk, recovery: Desk) -> None:
     penalty = recovery.export("--only", "pay")
     care.bank.give_back(care.send(penalty)[care.ibans["ida"]], care.day, "AC04")
     report = care.book(care.statement(), *BOTH)
-    equal(booked(report), [("paid", f"{CARE}/noa"), ("paid", f"{RECOVERY}/ida"),
-                           ("returned", f"{RECOVERY}/ida")], "orders go to their contracts")
-    equal(report["double_bookings"], [], "equal shares are no double booking")
+    equal(sorted(booked(report)), [("paid", f"{CARE}/noa"), ("paid", f"{RECOVERY}/ida"),
+                                   ("returned", f"{RECOVERY}/ida")], "orders go to their contracts")
     check_held(recovery, "ida", "AC04")
 
 
@@ -127,16 +135,16 @@ def own_money(care: Desk, _recovery: Desk) -> None:
           "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
     equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")
-    check("may be funding" in report["left"][0]["why"], "a funder's money is not her deposit")
-    said = care.run("import", f"--assign={funding}=@funding", code=2).stderr
-    check(f"--with {RECOVERY}" in said, f"a kept entry needs the contracts of its import: {said}")
+    check("may be funding" in report["left"][1]["why"], "a funder's money is not her deposit")
+    check(all("--with" in one["why"] for one in care.book(code=1)["kept"]),
+          "a waiting line is matched only with the contracts of its import")
     care.book(statement, *BOTH, f"--assign={funding}=@funding", f"--assign={surplus}=@fees")
     care.book(statement, *BOTH, f"--assign={surplus}=@treasury")
     equal([care.balance(f"office_money[{one}]") for one in ("funding", "treasury", "fees")],
-          [900000, -100000, -791], "a wrong purpose is corrected")
+          [900000, -100000, -791 - POSTAGE], "a wrong purpose is corrected")
 
 
-def short_references(care: Desk, recovery: Desk) -> None:
+def short_references(care: Desk, _recovery: Desk) -> None:
     day = care.next_day()
     care.bank.charge(day, 450)
     care.bank.entries[-1].ref = "R1005"
@@ -144,16 +152,14 @@ def short_references(care: Desk, recovery: Desk) -> None:
     statement = care.statement()
     [left] = care.book(statement, *FEES, code=1)["left"]
     check(f"--with {RECOVERY}" in left["why"], "a repayment of a recovery is no deposit")
-    for directory in ((), ("--directory", care.path("empty"))):
-        [left] = recovery.book(statement, *FEES, *directory, code=1)["left"]
-        equal((left["amount"], left["booked_in"]), ("-4.50 EUR", CARE), "a fee is booked once")
-    equal(booked(care.book(statement, *BOTH, *FEES)), [], "both entries are booked")
+    equal(booked(care.book(statement, *BOTH, *FEES)), [("received", f"{RECOVERY}/els")],
+          "the fee is booked once, and the repayment in its contract")
 
     later = play_bank.Bank(care.bank.iban, opening=care.bank.balance())
     later.entries.append(care.bank.receive(day, 100, care.ibans["noa"]))
-    said = care.run("import", later.write(care.path("later.xml")), *BOTH).stdout
-    check("closing balances agree" in said and "sums are" not in said,
-          "a day's second statement explains why the movements differ")
+    report = care.book(later.write(care.path("later.xml")), *BOTH)
+    equal((booked(report), balances_agree(report)), ([("received", f"{CARE}/noa")], True),
+          "a day's second statement continues the first")
 
 
 def new_account(care: Desk) -> None:
@@ -165,14 +171,9 @@ def new_account(care: Desk) -> None:
     old_import = (care.statement(), *FEES)
     new_import = (new.write(care.path("new.xml")), *FEES, "--own", "ida")
     care.book(*old_import)
-    report = care.book(*new_import, code=1)
-    equal((report["there"], report["ledger_only"]), (0, []), "the old account's fee is separate")
-    distinct = ("--distinct", report["left"][0]["ref"])
-    equal(booked(care.book(*new_import, *distinct)), [("charged", "@fees")], "both fees count")
-    for again in (old_import, new_import, (*new_import, *distinct)):
+    equal(booked(care.book(*new_import)), [("charged", "@fees")], "each account's fee counts")
+    for again in (old_import, new_import, (*old_import, "--directory", care.path("empty"))):
         equal(booked(care.book(*again)), [], "each of them once")
-    equal(booked(care.book(*old_import, "--directory", care.path("empty"), code=1)), [],
-          "a booking whose account is unknown is still recognized")
 
 
 def handover(care: Desk, _recovery: Desk) -> None:
@@ -209,8 +210,8 @@ def main(bench: Any, _args: object) -> None:
     recovery.submit("g1", ("propose", {"ref": "TV-17", "debtor": "els", "amount": "500 EUR",
                                        "why": "error", "matter": "A/1/1"}))
     recovery.submit("g2", ("decide", {"ref": "TV-17", "yes": True}))
-    for step in (separate_imports, reused_reference, joint_import, orders, own_money,
-                 short_references, handover):
+    for step in (separate_imports, reused_reference, both_directions, joint_import, orders,
+                 own_money, short_references, handover):
         step(care, recovery)
         check_balance(care, recovery)
     new_account(care)

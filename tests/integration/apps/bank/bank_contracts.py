@@ -14,7 +14,7 @@ import contract_versions
 import harness
 import party_keys
 import play_bank
-from bank_desk import Desk, ordered, read
+from bank_desk import Desk, balances_agree, ordered, read
 from contract_versions import month
 from harness import check, equal, wait_for
 from wall_clock import Clock
@@ -87,10 +87,6 @@ def misbooked_return(desk: Desk) -> None:
     ref = desk.bank.receive(desk.next_day(), -payment.cents, play_bank.iban("NL", 6)).ref
     statement = desk.statement()
     desk.book(statement, f"--assign={ref}={order['who']}")
-    for files in ([], [statement]):
-        offered = desk.book(*files, "--dry-run")["correctable"]
-        equal([one.get("return_of") for one in offered if one["ref"] == ref], [order["id"]],
-              f"{desk.contract}: the pages can offer the order that it may return")
     for files, steps in (([], ["undone", "returned"]), ([statement], [])):
         report = desk.book(*files, f"--assign={ref}={order['id']}")
         equal([one["what"] for one in report["booked"]], steps, "it becomes the return, once")
@@ -165,9 +161,8 @@ def local(bench: Any) -> None:
     [payout] = desk.send(desk.export()).values()
     desk.bank.give_back(payout, desk.next_day(), "AC04")
     desk.book(desk.statement())
-    stored = glob.glob(f"{bench.folder}/**/returns/{payout.id}", recursive=True)
-    equal([read(path) for path in stored], [b"AC04"],
-          "the directory has the reason of a return, for a board that may not read the bookings")
+    equal(bank_files.left(desk.export("--dry-run"), "held")["mill"]["return_code"], "AC04",
+          "the reason of a return holds the next transfer")
     gift = desk.bank.receive(desk.next_day(), 5000, play_bank.iban("FR", 77), "don").ref
     statement = desk.statement()
     said = desk.run("import", statement, "--dry-run", code=1).stdout
@@ -176,15 +171,29 @@ def local(bench: Any) -> None:
     desk.book(statement, f"--assign={gift}={BOARD}")
 
 
+def gap_stops_set_off(desk: Desk) -> None:
+    """The missing statement may have her repayment."""
+    first = desk.next_day()
+    desk.book(desk.statement(first=first, last=first))
+    desk.bank.receive(desk.next_day(), 200, play_bank.iban("NL", 5))
+    last = desk.next_day()
+    desk.book(desk.bank.write(desk.path("third.xml"), last, last), code=1)
+    report = desk.export(code=1)
+    equal((report["set_off"], list(bank_files.left(report, "gap"))), ([], ["ann"]),
+          "nothing is set off while a statement is missing")
+    desk.book("--skip=gap")
+
+
 def set_off(bench: Any) -> None:
     """Ann owes 2 EUR, whose debit is withdrawn. Then she earns as much."""
-    desk = Desk(bench, "music.school", "pmo.bourg", ["ann"])
+    desk = Desk(bench, "music.school", "pmo.bourg", ["ann"], account=91)
     Path(desk.path("source.rules")).write_text(SCHOOL)
     bench.run("contract", "deploy", desk.path("source.rules"))
     desk.submit(desk.own, ("charge", {"who": "ann", "amount": "2 EUR"}))
     [debit] = desk.export("--only", "collect")["batches"]
     desk.bench.run("bank", "withdraw", desk.contract, debit["batch"])
     desk.submit(desk.own, ("earn", {"who": "ann", "amount": "2 EUR"}))
+    gap_stops_set_off(desk)
     equal(desk.export("--except", "ann")["set_off"], [], "--except also leaves out her set-off")
     equal(desk.export("--dry-run")["set_off"],
           [{"who": "ann", "amount": "2.00 EUR", "with_order": False}], "a preview shows it")
@@ -201,25 +210,27 @@ def care(bench: Any) -> None:
     pay_in(desk, "anna", 3000)
     desk.submit(PAYER, ("refund", {"holder": "anna", "keep": "10 EUR"}))
     settle(desk, {"anna": -2000}, "bank")
-    desk = Desk(bench, "care.recovery", PAYER, ["anna"])
+    desk = Desk(bench, "care.recovery", PAYER, ["anna"], account=92)
     desk.submit(CITY, ("late_decision", {"ref": "d1", "holder": "anna", "last_day": "2026-06-01",
                                          "notice": "2026-06-02", "decided": "2026-06-18"}))
     settle(desk, {"anna": -4600}, "bank")
     own_money(desk, "bank")
 
 
-def collect_without_id(desk: Desk, day: datetime.date, *options: str) -> tuple[str, str, str]:
+def collect_without_id(desk: Desk, bank: play_bank.Bank, day: datetime.date,
+                       *options: str) -> tuple[str, str]:
     """The bank shows the one debit like a transfer, and the user assigns it to its payer.
-    Returns the statement, the entry's reference and the order."""
+    Returns the line's reference and the order."""
     [batch] = desk.export("--only", "collect", *options)["batches"]
     [order] = batch["orders"]
     [debit] = desk.bank.read(batch["file"])[0].payments
-    ref = desk.bank.receive(day, debit.cents, play_bank.iban("NL", 9)).ref
-    statement, assign = desk.statement(), f"--assign={ref}={order['who']}"
+    ref = bank.receive(day, debit.cents, play_bank.iban("NL", 9)).ref
+    words = (bank.write(desk.path(f"{ref}.xml")), f"--own={bank.iban}",
+             f"--assign={ref}={order['who']}")
     for preview in ["--dry-run"], []:
-        said = desk.run("import", statement, assign, *preview, code=(0, 1)).stderr
-        check(f"--assign '{ref}={order['id']}'" in said, f"the open order is named {preview}")
-    return statement, ref, order["id"]
+        equal([one["order"] for one in desk.book(*words, *preview)["excess_orders"]], [order["id"]],
+              f"the open order is named {preview}")
+    return ref, order["id"]
 
 
 def order_states(desk: Desk, who: str) -> list[str]:
@@ -237,15 +248,14 @@ def community(bench: Any) -> None:
     old_statements(desk)
     desk.submit(desk.own, ("adjust", {"who": "cat", "day": str(month(0)), "kind": "opening",
                                       "amount": "12.48 EUR", "reason": "Carried over"}))
-    statement, ref, order = collect_without_id(desk, desk.day)
-    desk.book(statement, f"--undo={ref}")
-    equal(desk.book(statement, f"--assign={ref}={order}")["balance_difference"], "0.00 EUR",
+    ref, order = collect_without_id(desk, desk.bank, desk.day)
+    desk.book(f"--undo={ref}")
+    check(balances_agree(desk.book(f"--assign={ref}={order}")),
           "a payment that was taken out is booked as its order")
     equal((order_states(desk, "cat"), desk.balance("wallet[cat]")), (["booked"], 0),
           "which settles the order and her debt")
     equal(ordered(desk.export("--only", "collect")), {}, "and nothing is collected again")
     lowered_credit(desk)
-    parts_of_a_day(desk)
 
 
 def lowered_credit(desk: Desk) -> None:
@@ -275,26 +285,10 @@ def lowered_credit(desk: Desk) -> None:
     equal(too_high(), [], "until it is withdrawn")
 
 
-def parts_of_a_day(desk: Desk) -> None:
-    """The morning's table and the afternoon's each have a payment of 7 EUR."""
-    def book(text: str, *words: str, code: int = 0) -> Any:
-        Path(desk.path("part.csv")).write_text(f"date;amount;text\n{desk.day};7.00;{text}\n")
-        return desk.book(desk.path("part.csv"), "--save-mapping", desk.path("part.yaml"), *words,
-                         code=code)
-
-    desk.next_day()
-    [first] = book("cat")["booked"]
-    [left] = book("Thank you", code=1)["left"]
-    equal(left["duplicate_of"], first["ref"], "day and amount alone do not make them one")
-    [second] = desk.book(f"--assign={left['ref']}=bob")["booked"]
-    again = book("Thank you", code=1)  # the ledger has more on that day than this table
-    equal((second["who"], again["booked"], again["left"]), ("bob", [], []),
-          "the second one counts once")
-
-
 def forget_bank_rows(desk: Desk) -> None:
     """The contract rejects the events of the rows that must stay."""
-    for table, keys in ("bank_item", ("batch", "who")), ("bank_entry", ("ref",)):
+    for table, keys in (("bank_item", ("batch", "who")), ("bank_entry", ("ref",)),
+                        ("bank_line", ("of_line",))):
         for row in desk.bench.lines("row", "list", desk.contract, table):
             desk.bench.run("submit", desk.contract, f"forget_{table}", "--as", desk.own,
                            *(f"--arg={name}={key}" for name, key in zip(keys, row["key"])),
@@ -307,9 +301,9 @@ def old_statements(desk: Desk) -> None:
     gone = desk.bank.receive(first, 1000, desk.ibans["ann"], name="Ann Erased")
     desk.bank.receive(first, 2000, desk.ibans["bob"])
     stray = desk.bank.receive(first, 500, play_bank.iban("NL", 7))
-    late = desk.bank.receive(first + 9 * day, 300, desk.ibans["ann"])
+    desk.bank.receive(first + 9 * day, 300, desk.ibans["ann"])
     stray.payments += [dataclasses.replace(gone.payments[0], cents=100)]  # booked, unlike the first
-    desk.bank.receive(floor, 700, desk.ibans["ann"])
+    recent = desk.bank.receive(floor, 700, desk.ibans["ann"])
     early, both = desk.statement(first=first, last=first + day), desk.statement(first=first)
     desk.book(both, code=1)
     [kept] = glob.glob(f"{desk.bench.folder}/**/{desk.contract}/bank-kept.json", recursive=True)
@@ -326,23 +320,22 @@ def old_statements(desk: Desk) -> None:
                   for kind in ("readings", "invoices")))
     forget_bank_rows(desk)
     unbooked = stray.ref + "#1"
-    report = desk.book(both, code=1)
-    equal([one["ref"] for one in report["before_floor"]["entries"]],
-          [gone.ref, stray.ref + "#2", late.ref], "deleted entries are listed as before the floor")
-    equal([one["ref"] for one in report["left"]], [unbooked], "only the stranger's is unbooked")
+    equal([row["key"] for row in desk.bench.lines("row", "list", desk.contract, "bank_line")],
+          [[stray.ref], [recent.ref]], "of the lines before the floor, only the waiting one stays")
+    report = desk.book(both)
+    equal((report["before_floor"], report["recorded"], report["booked"]), (4, 0, []),
+          "rows before the floor are counted, and not booked again")
     equal((order_states(desk, "ann"), order_states(desk, "bob")), ([], ["open"]),
           "Bob's order now has the id of Ann's, but not her rejection")
     check(desk.ibans["ann"].encode() not in read(kept), "Ann's account is not kept")
-    equal([one["ref"] for one in desk.book(code=1)["kept"]], [unbooked], "the stranger's still is")
-    desk.submit(desk.own, ("bank_received", {"ref": "stranger", "who": desk.own, "amount": "5 EUR",
-                                             "booked": str(floor + day)}))
-    equal(desk.book(f"--skip={unbooked}")["kept"], [], "until it is skipped")
-    equal(desk.book(early)["ledger"]["balance"], None, "a day before the floor has no balance")
-    check("the ledger has no balance" in desk.run("import", early).stdout, "which the report says")
-    equal(desk.book(both)["ledger"]["balance"], "41.00 EUR", "a later one includes deleted entries")
-    eve = desk.bank.write(desk.path("eve.xml"), first, floor - day)
-    equal(desk.book(eve)["ledger"]["balance"], "34.00 EUR", "as does the floor's eve")
-    desk.bank.told = floor + day
+    equal([(one["ref"], one["amount"]) for one in desk.book(code=1)["kept"]],
+          [(unbooked, "5.00 EUR")], "the stranger's payment still waits")
+    report = desk.book(f"--assign={unbooked}={desk.own}")
+    equal([(one["day"], one["amount"]) for one in report["booked"]], [(str(floor), "5.00 EUR")],
+          "it is booked on the floor's day")
+    equal((report["accounts"][0]["ledger"], balances_agree(report)), ("46.00 EUR", True),
+          "the balance includes the deleted lines")
+    equal(desk.book(early)["recorded"], 0, "a statement from before the floor records nothing")
 
 
 def punctual_debit(desk: Desk, clock: Any, since: str) -> None:
@@ -351,13 +344,14 @@ def punctual_debit(desk: Desk, clock: Any, since: str) -> None:
                                           "base_day": since, "base": "1000 EUR", "object": "Y"}))
     [due] = [datetime.date.fromisoformat(one["row"]["due"]) for one
              in desk.bench.lines("row", "list", desk.contract, "bill") if one["key"] == ["Y-1"]]
-    desk.bank, desk.day = play_bank.Bank(desk.bank.iban), due
+    desk.day = due
     desk.next_day()
-    statement, ref, order = collect_without_id(desk, due + datetime.timedelta(2), "--except=X-2")
+    second = play_bank.Bank(play_bank.iban("FR", 93))  # the first one has stated these days
+    ref, order = collect_without_id(desk, second, due + datetime.timedelta(2), "--except=X-2")
     clock.go((due - datetime.date.today()).days + 20)
     desk.bench.wait_for_time(due + datetime.timedelta(19), desk.contract, desk.own)
     wait_for(lambda: desk.balance("owed[Y-1, costs]") == -800, "the reminder fee")
-    desk.book(statement, f"--assign={ref}={order}", code=(0, 1))
+    desk.book(f"--assign={ref}={order}")
     equal(order_states(desk, "Y-1"), ["booked"], "a booked payment is assigned to its order")
     equal([desk.balance(f"owed[Y-1, {part}]") for part in ("costs", "principal")], [0, 0],
           "which was in time, so the fee is reversed")
@@ -368,17 +362,19 @@ def only_bill(desk: Desk, since: str) -> None:
     desk.submit("tax.office", *(("assess", {"id": name, "payer": payer, "kind": "waste",
                                             "base_day": since, "base": "400 EUR", "object": name})
                                 for name, payer in bills.items()))
+    desk.bank.receive(desk.next_day(), 3999, desk.ibans["ann"])
+    [partial] = desk.book(desk.statement(), code=1)["left"]
     desk.next_day()
-    for who, cents, text in (("ann", 3999, ""), ("ann", 4000, ""), ("ann", 4000, ""),
-                             ("bob", 4000, ""), ("bob", 4000, "aanslag x 3")):
-        desk.bank.receive(desk.day, cents, desk.ibans[who], text)
+    for who, text in ("ann", ""), ("ann", ""), ("bob", ""), ("bob", "aanslag x 3"):
+        desk.bank.receive(desk.day, 4000, desk.ibans[who], text)
     report = desk.book(desk.statement(), code=1)
-    equal([one["who"] for one in report["booked"]], ["X-1", "X-3"],
+    equal(sorted(one["who"] for one in report["booked"]), ["X-1", "X-3"],
           "an account pays its only bill with the exact amount")
-    for left, cause in zip(report["left"], ("is for 40.00", "another payment", "several unpaid"),
-                           strict=True):
-        check(cause in left["cause"], f"otherwise the import asks: {cause}")
-    check("X-2" in report["left"][2]["likely"], "and suggests the unpaid bills of the account")
+    again, several = sorted(report["left"], key=lambda one: one["named"])
+    for left, cause in (partial, "is for 40.00"), (again, "another payment"), (several, "several"):
+        check(cause in left["why"], f"otherwise the import asks: {cause}")
+    check("X-2" in several["likely"], "and suggests the unpaid bills of the account")
+    desk.book(*(f"--skip={one['ref']}" for one in (partial, again, several)))
 
 
 def closed_account(desk: Desk, clock: Any) -> None:
@@ -446,8 +442,8 @@ def tax(bench: Any, clock: Any) -> None:
     only_bill(desk, since)
     desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
     left = desk.book(desk.statement(), code=1)["left"][0]
-    check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
-          "without the number of a bill nothing is booked")
+    check("names nothing" in left["why"], "without the number of a bill nothing is booked")
+    desk.book(f"--skip={left['ref']}")
     punctual_debit(desk, clock, since)
     closed_account(desk, clock)
 

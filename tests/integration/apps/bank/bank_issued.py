@@ -418,18 +418,18 @@ def early_upload(desk: MandateDesk) -> None:
 
 
 def unbooked_objection(desk: MandateDesk) -> None:
-    """The statement with her objection comes before the one with the debit."""
+    """The statement with her objection is imported, and the one with the debit is lost."""
     desk.owe("ann")
     debit = desk.send(desk.export())[desk.ibans["ann"]]
     desk.statement()
     desk.bank.give_back(debit, desk.next_day(), "MD06")
-    desk.book(desk.statement(), code=1)
+    desk.book(desk.statement(), "--skip=gap", code=1)
     desk.owe("ann", "bob")
     desk.next_day()
     report = desk.export(code=1)
     equal(([one["cause"] for one in report["left"] if one["who"] == "ann"],
            "ann" in ordered(report), "bob" in ordered(report)),
-          (["unbooked_return"], False, True), "she is not debited again, and the others are")
+          (["unbooked"], False, True), "she is not debited again, and the others are")
 
 
 def newer_event(bench: Any) -> None:

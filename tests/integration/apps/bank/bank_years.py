@@ -10,7 +10,7 @@ from typing import Any
 
 import contract_versions
 import harness
-from bank_desk import OWN, Desk, ordered
+from bank_desk import OWN, Desk, balances_agree, ordered
 from bank_files import edit, left, move_account
 from harness import check, equal
 from wall_clock import Clock
@@ -27,7 +27,6 @@ on charge(who: party, amount: EUR) signed by office dated day(now, "UTC") {{
   transfer amount from wallet[who] to income
 }}
 """
-# It lacks the table `forgotten`.
 POLICY = """access 1 for version 1
 allow "Floors and counts are public"
   on table retention_floor, floor_consent, hold_count, retention_count, retention_sweep
@@ -94,10 +93,13 @@ def after_the_floor(club: Club, batch: str) -> None:
         club.command("retention", "hold", who)
     floor = today - datetime.timedelta(400)
     club.submit(OWN, ("raise_floor", {"kind": "cases", "before": str(floor)}))
-    equal(len(list(club.folder.glob("entries/*"))), 1, "the import has noted its account")
+    (club.folder / "entries").mkdir()
+    for day in today - datetime.timedelta(DAYS_AGO), today:  # as release 0.6 has noted accounts
+        (club.folder / f"entries/{day:%Y-%m}.json").write_text("{}")
     club.command("retention", "run", "--keep-floors", "--yes")
     equal([row["key"][1] for row in club.bench.lines("row", "list", f"{CLUB}/bank_item")],
           ["bob", "dan"], "only the held people's orders stay, in the places of others")
+    equal(club.bench.lines("row", "list", f"{CLUB}/bank_line"), [], "the assigned line is deleted")
     report = club.order("--dry-run")
     check("bob" in ordered(report), "nobody inherits the rejection of a deleted order")
     check(f"{batch}-4:" in left(report, "held")["dan"]["why"], "an order keeps its id and its hold")
@@ -105,9 +107,7 @@ def after_the_floor(club: Club, batch: str) -> None:
     club.bank.told = today - datetime.timedelta(1)
     club.bank.receive(today, 500, club.ibans["cas"], "cas")
     done = club.command("bank", "import", CLUB, club.statement(), "--json")
-    report = json.loads(done.stdout)
-    check(report["ledger"]["balance"] is None and "on table forgotten" in done.stderr,
-          "without the sum of the deleted bookings, there is no balance but a remedy")
+    check(balances_agree(json.loads(done.stdout)), "deleted lines leave no gap")
 
     equal([path.name for path in club.folder.glob("entries/*")], [f"{today:%Y-%m}.json"],
           "the notes from before the floor expire")

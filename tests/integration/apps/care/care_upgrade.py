@@ -22,6 +22,7 @@ from apps.common.demo import Failure, Story
 AUDITOR, NORTH = "rijnstad.rekenkamer", "gemeente.noord"
 BRAM = "z-c3376f"
 BUDGET = "B 1"  # with a blank, a node lists its accounts in JSON
+BANK = play_bank.Bank(play_bank.iban("NL", 1))
 TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
 
 
@@ -296,6 +297,10 @@ def order_for_bram(story, *options):
     return report["batches"], [one["cause"] for one in report["left"] if one["who"] == BRAM], said
 
 
+def withdraw_as_advised(story, left):
+    story.run(*shlex.split(re.search("`concordat (.*?)`", left["why"])[1]), party=PAYER)
+
+
 def execute_withdrawn_order(story):
     """34.56 EUR are ordered, lowered to 19.75, withdrawn, ordered again, and paid in full.
     Returns the claim and its line."""
@@ -306,27 +311,26 @@ def execute_withdrawn_order(story):
     story.submit(DAAN, CARE, "submit", agreement_id=agreement, budget_id=BUDGET, no=1, attempt=1,
                  since=since, before=care.month(story, 0), handed_over=story.today(), lines=[line])
     [first] = order()[0]
-    bank = play_bank.Bank("NL69TEST0000000001")
-    bank.take(first["file"])
+    BANK.take(first["file"])
     correct(story, f"{agreement}/1/1", 1, line | {"minutes": 40}, "19.75", "It was 40 minutes")
     story.run("bank", "withdraw", CARE, first["batch"], party=PAYER)
     [second] = order()[0]
     equal([one["orders"][0]["amount"] for one in (first, second)], ["34.56 EUR", "19.75 EUR"],
           "the replacement has the lower amount")
 
-    statement = bank.write(str(story.folder / "withdrawn.xml"))
+    statement = BANK.write(str(story.folder / "withdrawn.xml"))
     report, _ = output(story, PAYER, "bank", "import", CARE, statement, "--json")
     [left] = json.loads(report)["left"]
-    check("withdrawn order" in left["why"] and "@funding" not in left["why"],
+    check("would pay her again" in left["why"] and "@funding" not in left["why"],
           "the import says what the entry is: " + left["why"])
-    check(f"{second['batch']} pays {BRAM} again" in order()[2], "the export doubts the replacement")
-    withdraw, book = (command.split() for command in re.findall("`concordat (.*?)`", left["why"]))
-    story.run(*withdraw, party=PAYER)
+    check(f"{second['batch']} may pay {BRAM} again" in order()[2],
+          "the export doubts the replacement")
+    withdraw_as_advised(story, left)
     equal(order()[:2], ([], ["unbooked"]), "she is on hold until the entry is booked")
     equal(order("--dry-run", f"--release={BRAM}")[1], [], "unless she is released")
-    story.run(*book, party=PAYER)
+    story.run("bank", "import", CARE, party=PAYER)
     equal([euros(story, PAYER, f"{CARE}/{family}[{BRAM}]") for family in ("payable", "arrears")],
-          [0, -14.81], "the import's commands book it, and the excess is her debt")
+          [0, -14.81], "the next import books it, and the excess is her debt")
     equal(order()[:2], ([], []), "nothing is ordered again")
     check(funders_report(story, PAYER)[0]["bank"]["reconciles"], "and the books reconcile")
     return f"{agreement}/1/1", line
@@ -335,10 +339,12 @@ def execute_withdrawn_order(story):
 def execute_order_without_id(story, claim, line):
     """She repays her 14.81 EUR, which are also set off. The bank executes the withdrawn transfer
     of the remaining 24.68 EUR twice, and its statements have no ids."""
-    def book(*options, entry=None):
-        if entry:
-            options += (story.write("plain.csv", f"date,amount,iban\n{entry}\n"),
-                        "--save-mapping", story.folder / f"mapping-{entry[:16]}.yaml")
+    def statement(cents, account):
+        enter = BANK.receive if cents > 0 else BANK.pay
+        enter(BANK.told + datetime.timedelta(1), abs(cents), account)
+        return BANK.write(str(story.folder / "plain.xml"))
+
+    def book(*options):
         report, said = output(story, PAYER, "bank", "import", CARE, "--json", *options)
         assert report, said
         report = json.loads(report)
@@ -349,12 +355,12 @@ def execute_order_without_id(story, claim, line):
                 for family in ("payable", "arrears")]
 
     correct(story, claim, 2, line | {"minutes": 120}, "59.24", "It was 2 hours")
-    [stray] = book(entry=f"{story.today()},14.80,{play_bank.iban('NL', 79)}")
+    [stray] = book(statement(1480, play_bank.iban("NL", 79)))
     equal(order_for_bram(story)[:2], ([], ["unbooked_receipt"]),
           "nothing is set off beside a receipt that may repay the debt")
     book(f"--skip={stray['ref']}")
     [first] = order_for_bram(story)[0]
-    [receipt] = book(entry=f"{story.today()},14.81,{play_bank.iban('NL', 78)}")
+    [receipt] = book(statement(1481, play_bank.iban("NL", 78)))
     book(f"--assign={receipt['ref']}={BRAM}")
     story.run("bank", "withdraw", CARE, first["batch"], party=PAYER)
     story.submit(PAYER, CARE, "refund", holder=BRAM, keep="0 EUR")
@@ -362,19 +368,15 @@ def execute_order_without_id(story, claim, line):
     equal([one["orders"][0]["amount"] for one in (first, second)], ["24.68 EUR", "39.49 EUR"],
           "`refund` adds the repayment to her next transfer")
 
-    day, account = datetime.date.fromisoformat(first["due"]), first["orders"][0]["iban"]
-    [left] = book(entry=f"{day},-24.68,{account}")
-    check("amount and account of the withdrawn order" in left["why"], left["why"])
-    [left] = book(f"--assign={left['ref']}={BRAM}")
-    withdraw, again = map(shlex.split, re.findall("`concordat (.*?)`", left["why"]))
-    story.run(*withdraw, party=PAYER)
+    account = first["orders"][0]["iban"]
+    [left] = book(statement(-2468, account))
+    assignment = f"--assign={left['ref']}={BRAM}"
+    withdraw_as_advised(story, *book(assignment))
     equal(order_for_bram(story)[:2], ([], ["unbooked"]), "an entry without an id holds her too")
-    story.run(*again, party=PAYER)
-    equal(balances(), [14.81, 0], "the advised import repeats the assignment")
+    equal((book(assignment), balances()), ([], [14.81, 0]), "until it is assigned")
 
-    [left] = book(entry=f"{day + datetime.timedelta(1)},-24.68,{account}")
-    advice = re.search(r"same payment, (.*) if it is another", left["why"])[1]
-    equal(book(*shlex.split(advice)), [], "the first advice books a second equal transfer")
+    [left] = book(statement(-2468, account))
+    equal(book(f"--assign={left['ref']}={BRAM}"), [], "so is a second equal transfer")
     equal(balances(), [0, -9.87], "whose excess is her debt")
 
 
@@ -394,11 +396,10 @@ def book_advances(story):
     people, account = (story.files / "people.csv").read_text("utf-8"), play_bank.iban("NL", 76)
     row = f"{NORTH},Gemeente Noord,Dijk 1,1234 AB,Noord,NL,nl,{account},\n"
     story.store_list(CARE, PAYER, story.write("funders.csv", people + row))
-    bank = play_bank.Bank(re.search(rf"(?m)^{PAYER},.*,(NL\w+),", people)[1])
     day = story.today()
-    bank.receive(day, 50000, account, "advance")
-    unknown = bank.receive(day, 30000, play_bank.iban("NL", 77)).ref
-    statement = bank.write(str(story.folder / "advances.xml"))
+    BANK.receive(day, 50000, account, "advance")
+    unknown = BANK.receive(day, 30000, play_bank.iban("NL", 77)).ref
+    statement = BANK.write(str(story.folder / "advances.xml"))
 
     def book(*options):
         text, said = output(story, PAYER, "bank", "import", CARE, statement, "--json", *options)
@@ -408,7 +409,7 @@ def book_advances(story):
     said = book(f"--assign={unknown}=@funding:{ELS}")
     check("not a funder" in said, "only a funder has advances")
     equal(book(f"--assign={unknown}=@funding"),
-          [("received", f"@funding:{NORTH}"), ("received", "@funding")],
+          [("received", "@funding"), ("received", f"@funding:{NORTH}")],
           "a funder's account makes a payment its advance")
     equal([one["ref"] for one in funders_report(story, PAYER)[0]["bank"]["unassigned"]], [unknown],
           "the report lists funding that is nobody's")

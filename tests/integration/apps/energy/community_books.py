@@ -54,18 +54,14 @@ def bank_entries(c):
     statement = bank.write(str(c.home / "bank.camt"))
 
     def book(*more):
-        return c.lines("bank", "import", c.contract, statement,
-                       "--fees", c.manager, *more)[0]
+        return c.lines("bank", "import", c.contract, statement, "--fees", c.manager, *more)[0]
 
     def steps(*more):
         return [(one["what"], one["who"], one["amount"]) for one in book(*more)["booked"]]
 
     book()
-    skipped = book("--skip", gift.ref)
-    equal((skipped["booked"], skipped["not_skipped"]), ([], [gift.ref]),
-          "--skip leaves a booked payment, and says so")
-    equal([steps("--undo", gift.ref), steps("--undo", gift.ref), steps()],
-          [[("undone", c.party(4), "-50.00 EUR")], [], []], "--undo takes it out once, for good")
+    equal([steps("--skip", gift.ref), steps("--skip", gift.ref), steps()],
+          [[("undone", c.party(4), "-50.00 EUR")], [], []], "--skip takes it out once, for good")
     table = c.home / "bank.csv"
     table.write_text(f"Date,Amount,Text\n2023-02-02,50.00,{c.party(4)}\n")
     done = c.run("bank", "import", c.contract, table, "--json",

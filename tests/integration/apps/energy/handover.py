@@ -4,6 +4,7 @@ each party has only her own key."""
 import base64
 import datetime
 import hashlib
+import itertools
 import json
 import re
 import subprocess
@@ -21,6 +22,7 @@ from harness import check, equal, wait_for
 from wall_clock import Clock
 
 OLD, NEW = "pmo.old", "pmo.new"
+ACCOUNTS = itertools.count(900)
 
 
 FIRST_DAY = month(2)
@@ -34,7 +36,8 @@ class Community:
         self.bench, self.name = bench, name
         self.roof, self.home = f"{name}.roof", f"{name}.home"
         self.people = f"{bench.folder}/{name}.csv"
-        self.ibans = play_bank.write_people(self.people, OLD, [self.roof, self.home])
+        self.ibans = play_bank.write_people(self.people, OLD, [self.roof, self.home],
+                                            account=next(ACCOUNTS))
         self.bank = play_bank.Bank(self.ibans[OLD])
         self.paid: list[int] = []
         deploy(bench, template, name=name, effective=str(month(-1)),

@@ -44,27 +44,24 @@ def run(c):
     equal(booked(table, "--column=date=1", "--column=text=Wofür: #", "--encoding=windows-1252",
                  "--save-mapping", mapping),
           [(two, "5.00 EUR")], "the morning's table books the first payment")
-    again = command("import", table, "--mapping", mapping)
-    check("may be further payments" in again.stderr
-          and len(json.loads(again.stdout)["assumed_duplicates"]) == 1,
-          "a filtered table may show the second payment, and the import says so")
+    equal(booked(table, "--mapping", mapping), [], "and only once")
+    equal([one["amount"] for one in book(camt, code=1)["not_recorded"]], ["5.00 EUR", "9.00 EUR"],
+          "the day's statement has another format, so its further rows are only listed")
+    replace = (camt, f"--replace-from={day}")
     for wrong in ("nobody:9", f"{two}:9.000", f"{two}:-9", two):
-        command("import", camt, f"--split={shared}={wrong}", code=2)
+        command("import", *replace, f"--split={shared}={wrong}", code=2)
     split = [f"--split={shared}={two}:2,50", f"--split={shared}={three}:6.50"]
-    equal(booked(camt, *split), [(two, "5.00 EUR"), (two, "2.50 EUR"), (three, "6.50 EUR")],
-          "the statement books the second, equal payment, and a split")
+    equal(sorted(booked(*replace, *split)), [(two, "2.50 EUR"), (two, "5.00 EUR"),
+                                             (three, "6.50 EUR")],
+          "in place of the table, it books the second, equal payment, and a split")
     table.write_text("Tag;Betrag;Wofür: #\n" + "".join(reversed(rows)), "utf-16")
     for files in ([swift], [table], [table, swift, camt, *split]):
         report = book(*files, "--mapping", mapping)
-        check((report["booked"], report["there"], report["bank"]["in"], report["ledger"]["balance"])
-              == ([], 3, "19.00 EUR", "19.00 EUR"), "other formats add nothing")
-        equal(bool(report["assumed_duplicates"]), (files == [table]), "balances prove it")
+        equal((report["booked"], report["there"], report["accounts"][0]["ledger"]),
+              ([], 3, "19.00 EUR"), "other formats add nothing")
     check(not warns(), "the transfers are now covered")
 
     later = bank.receive(day, 500, "", two)
-    notice = c.home / "notice.camt"
-    notice.write_text(play_bank.tag("Document/BkToCstmrDbtCdtNtfctn/Ntfctn",
-                                    play_bank.tag("Acct/Id/IBAN", bank.iban), bank.entry(later)))
-    check("duplicate_of" in book(notice, code=1)["left"][0], "a notification may be a duplicate")
-    check(booked(notice, "--skip", later.ref) == []
-          and booked(notice, "--distinct", later.ref) == [(two, "5.00 EUR")], "the manager decides")
+    notice = bank.notify(str(c.home / "notice.camt"), later)
+    equal(booked(notice), [], "a notification records no money")
+    equal(booked(notice, bank.write(camt, day)), [(two, "5.00 EUR")], "its statement does")

@@ -198,10 +198,10 @@ def debit(c, bought):
     with open(batch["file"], encoding="utf-8") as f:
         text, = re.findall("<Ustrd>(.*?)<", f.read())
     equal(text.split()[-3:], [d["number"] for d in reversed(bought)], "its text cites all three")
-    bank = play_bank.Bank(play_bank.iban("FR", 99))
-    bank.take(batch["file"])
-    bank.receive(DUE, 100, "", f"Facture {bought[0]['number']}")
-    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
+    c.bank = play_bank.Bank(play_bank.iban("FR", 99))
+    c.bank.take(batch["file"])
+    c.bank.receive(DUE, 100, "", f"Facture {bought[0]['number']}")
+    c.run("bank", "import", c.contract, c.bank.write(str(c.home / "bank.camt")))
     equal(c.bills("2022-10")[SCHOOL]["credit_cents"], 100,
           "a transfer that quotes a producer's number is the buyer's")
 
@@ -236,9 +236,10 @@ def correction(c, bought):
           "each producer issues a note")
     equal(amounts(after[3:], "payable_cents"), [0, -919], "the last one has her whole credit")
     check("Small plant" in c.text(after[4]), "a note of an earlier month has the old reason")
-    table = c.home / "repayment.csv"
-    table.write_text(f"Date;Amount;Text\n{DUE};19,19;{after[3]['number']} {bought[0]['number']}\n")
-    said = c.run("bank", "import", c.contract, table, "--dry-run", code=1)
+    c.bank.receive(c.bank.told + datetime.timedelta(1), 1919, "",
+                   f"{after[3]['number']} {bought[0]['number']}")
+    said = c.run("bank", "import", c.contract, c.bank.write(str(c.home / "repayment.camt")),
+                 "--dry-run", code=1)
     check("seller or the buyer" in said.stdout, "money that quotes a producer's credit note waits")
 
 

@@ -125,8 +125,9 @@ def payments(c):
 
 
 def journals(c):
-    bank = play_bank.Bank(play_bank.iban("FR", 99))
     days = ["2022-10-31", "2022-11-01", "2022-11-30", "2022-12-01"]
+    # The later statement, which is imported already, opens at zero.
+    bank = play_bank.Bank(play_bank.iban("FR", 99), opening=-77777 * len(days))
     for day in days:
         bank.receive(datetime.date.fromisoformat(day), 77777, "", c.party(1))
     c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))

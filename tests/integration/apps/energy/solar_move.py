@@ -135,12 +135,12 @@ def mistakes(c):
     equal({one["method"] for one in dues["cases"][0]["payments"]}, {"transfer"},
           "who has objected is asked to transfer")
     before = c.debts(c.new)
-    [objection] = [entry for entry in c.bank.entries if entry.cents < 0]
     earlier = c.bank.write(str(c.home / "overlap.camt"), min(e.day for e in c.bank.entries))
-    done = c.run("bank", "import", c.new, earlier, f"--assign={objection.ref}={c.new}.m{OBJECTOR}",
-                 code=(0, 1))
-    equal(done.stdout.count(f"the same entry is booked in {c.old}") > 1 and c.debts(c.new), before,
-          "a statement from before the move is not booked again")
+    left = json.loads(c.run("bank", "import", c.new, earlier, "--json", code=1).stdout)["left"]
+    equal([f"booked for {c.old}/" in one["why"] for one in left], [True] * 4,
+          "a statement from before the move waits, and names the old bookings")
+    c.run("bank", "import", c.new, *(f"--skip={one['ref']}" for one in left))
+    equal(c.debts(c.new), before, "it is not booked again")
 
 
 def dry_runs(c):
@@ -215,7 +215,7 @@ def life_in_community(c, old_debits):
     objection = c.home / "objection.camt"
     objection.write_text(Path(statement).read_text("utf-8").replace("AM04", "MD06"), "utf-8")
     said = c.run("bank", "import", c.new, objection, f"--assign={back.ref}={c.new}.m{LATE_RETURN}",
-                 "--dry-run", code=(0, 1)).stdout
+                 "--dry-run", code=2).stderr
     check("remove her mandate" in said, "a later objection waits until her mandate is removed")
     c.run("bank", "import", c.new, statement, f"--assign={back.ref}={c.new}.m{LATE_RETURN}")
     equal(c.debts(c.new)["m4"], 9600, "a later return is booked in the community")
