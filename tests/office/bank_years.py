@@ -8,6 +8,7 @@ import town
 
 import play_bank  # isort: skip (town sets the path)
 import unregistered_list  # isort: skip
+from banking.clerk import cents_of  # isort: skip
 from reading_gaps import excuse_all
 
 check, equal = town.harness.check, town.harness.equal
@@ -79,6 +80,19 @@ class Treasurer:
         return self.me.lines("bank", "import", ENERGY, "statement.xml", *options,
                              codes=codes)[0]
 
+    def booked_cents(self):
+        [reply] = self.me.lines("account", "compare", f"{ENERGY}/at_bank")
+        return -cents_of(reply["balances"][0]["amount"])
+
+    def preview(self, cents, account, text="", reason=""):
+        """The report on a further statement with one line, which the bank then forgets."""
+        day = self.town.today
+        bank = play_bank.Bank(OWN, "at", self.bank.balance())
+        bank.book(day, "PMNT IDDT UPDD" if reason else "PMNT RCDT ESCT",
+                  [play_bank.Payment(cents, account, text=text, reason=reason)])
+        bank.write(self.me.home / "preview.xml")
+        return self.me.lines("bank", "import", ENERGY, "preview.xml", "--dry-run", codes=(0, 1))[0]
+
 
 def first_year(t):
     t.bill(date(2027, 1, 1), "steady", "closed", "dormant", "debtor")
@@ -101,7 +115,7 @@ def two_years_later(t, first_debits, gift):
     day = t.town.today + timedelta(23)
     t.bank.receive(day, 700, t.ibans["steady"], "thanks").ref = gift.ref
     report = t.book()
-    equal((report["ledger"]["balance"], len(report["booked"])), (report["bank"]["balance"], 3),
+    equal((t.booked_cents(), len(report["booked"])), (t.bank.balance(), 3),
           "a reference of two years ago is another payment, and the balance has all years")
     equal((t.again()["booked"], t.again()["there"]), ([], 3), "the same statement books nothing")
 
@@ -113,21 +127,17 @@ def two_years_later(t, first_debits, gift):
 
     [recent] = t.me.lines("row", "list", ENERGY, "document[2029-01-01,newcomer]")
     both = f"{recent['row']['number']} {invoice['row']['number']}"
-    (t.me.home / "both.csv").write_text(f"date;amount;text\n{t.town.today};24.00;{both}\n")
-    [report] = t.me.lines("bank", "import", ENERGY, "both.csv", "--dry-run",
-                          "--column=text=text", codes=(1,))
+    report = t.preview(2400, play_bank.iban("AT", 77), both)
     check("names several" in report["left"][0]["why"], "an old invoice counts beside a recent one")
 
-    (t.me.home / "back.csv").write_text(
-        f"date;amount;iban;type\n{t.town.today};-12.00;{t.ibans['dormant']};return\n")
-    [report] = t.me.lines("bank", "import", ENERGY, "back.csv", "--dry-run")
+    report = t.preview(-1200, t.ibans["dormant"], reason="MS03")
     equal([one["who"] for one in report["booked"]], ["dormant"],
           "an unnamed return finds its order")
 
     t.bank.give_back(first_debits["steady"], t.town.today + timedelta(9))
     report = t.book()
-    equal(([(one["what"], one["who"]) for one in report["booked"]], report["ledger"]["balance"]),
-          ([("returned", "steady")], report["bank"]["balance"]), "a debit of then comes back")
+    equal(([(one["what"], one["who"]) for one in report["booked"]], t.booked_cents()),
+          ([("returned", "steady")], t.bank.balance()), "a debit of then comes back")
 
     for n, (who, month) in enumerate((("closed", date(2029, 5, 1)), ("dormant", date(2029, 7, 1)))):
         t.ibans[who] = play_bank.iban("AT", 50 + n)

@@ -61,6 +61,7 @@ class Report:
     text: str
     bars: frozenset[Bar] = frozenset()
     is_overtaken: bool = False  # it rejects a file that the bank has executed since
+    rejected: frozenset[str] = frozenset()  # the orders that it will not execute
 
 
 File = Statement | Report
@@ -171,7 +172,8 @@ class Bank(play_bank.Bank):
         text = play_bank.status_report(batch, self.next_version(), reasons, self.next_time())
         bars = (bar for payment in batch.payments if isinstance(reasons, dict)
                 for bar in bars_after(payment, reasons.get(payment.id, "")))
-        self.waiting.append(Report(batch.name, text, frozenset(bars)))
+        rejected = reasons if isinstance(reasons, dict) else (one.id for one in batch.payments)
+        self.waiting.append(Report(batch.name, text, frozenset(bars), rejected=frozenset(rejected)))
 
     def bar(self, payment: Payment, reason: str) -> str:
         """Its holder gets a new account, or will sign a new mandate when she is asked."""
@@ -294,6 +296,14 @@ class Bank(play_bank.Bank):
 
     def delivered_cents(self) -> int:
         return sum(entry.cents for entry in self.entries if self.statement_of(entry.day))
+
+    def missing_cents(self) -> int:
+        """Of the statements that are late, between those that have arrived."""
+        days = [day for file in self.delivered if isinstance(file, Statement)
+                for day in (file.first, file.last)]
+        return sum(entry.cents for entry in self.entries
+                   if days and min(days) < entry.day < max(days)
+                   and not self.statement_of(entry.day))
 
     def has_told_all_of(self, batch: str) -> bool:
         return (not any(isinstance(file, Report) and file.batch == batch for file in self.waiting)

@@ -15,12 +15,14 @@ from town import Role, Town
 Json = dict[str, Any]
 AGREE = "bank and ledger agree, or the import reports the difference"
 UNAIDED = "orders and returns are booked unaided"
+STOPS = "a missing statement stops all debits"
 SEEN = "every ordered amount is one that the signer saw"
 # Those of bugs.c, and the checks that may find them.
-BUGS = {"rejected-order-paid": [UNAIDED], "early-entry-forgotten": [AGREE],
+BUGS = {"rejected-order-paid": [UNAIDED], "early-entry-forgotten": [UNAIDED],
         "order-without-amounts": [SEEN]}
-COUNTED = ("imports that left an entry", "orders on hold", "transfers checked for debts",
-           "previews signed later", "amounts changed before the signature")
+COUNTED = ("imports that left an entry", "orders on hold", "debits stopped by a gap",
+           "transfers checked for debts", "previews signed later",
+           "amounts changed before the signature")
 
 
 def cents_of(amount: str) -> int:
@@ -61,6 +63,7 @@ class Clerk:
         self.uploaded: set[Path] = set()
         self.lost: list[tuple[str, str]] = []  # contract and batch
         self.unbooked: list[Json] = []
+        self.gap = 0  # as the last import has reported it
         self.draw = random.Random(bank.habits.seed)  # its own, so that the bank's stay the same
         bank.counts.update(dict.fromkeys(COUNTED, 0))
 
@@ -96,7 +99,8 @@ class Clerk:
     def run_import(self, files: Sequence[File], assigned: dict[str, str]) -> Json:
         [report] = self.booker.do(*self.command(files), codes=(0, 1),
                                   *(f"--assign={ref}={who}" for ref, who in assigned.items()))
-        if not report["left"] and not report["equal"]:
+        self.gap = sum(cents_of(account["gap"]) for account in report.get("accounts", []))
+        if not (report["left"] or report["equal"] or self.gap):
             self.fail("the import finds the bank's sums", report)
         self.unbooked = report["left"] + report.get("kept", [])
         self.check_withdrawals(report)
@@ -136,10 +140,8 @@ class Clerk:
             self.orderer.run("bank", "withdraw", *self.lost.pop())
         self.read_answers()
 
-    def reassign(self, day: date, ref: str, who: str) -> None:
-        statement = self.bank.statement_of(day)
-        assert statement
-        self.run_import([statement], {ref: who})
+    def reassign(self, ref: str, who: str) -> None:
+        self.run_import([], {ref: who})
 
     def check_differences(self) -> None:
         """An entry may wait only for a file that the bank has yet to deliver."""
@@ -149,6 +151,8 @@ class Clerk:
         if booked + reported != self.bank.delivered_cents():
             self.fail(AGREE, f"the statements have {self.bank.delivered_cents()} cents and the "
                              f"ledger {booked}; reported: {self.unbooked}")
+        if self.gap != self.bank.missing_cents():
+            self.fail(AGREE, f"{self.bank.missing_cents()} cents are missing, not {self.gap}")
         for left in self.unbooked:
             batches = {entry.payments[0].batch for entry in self.bank.entries
                        if str(entry.day) == left["day"]} - {""}
@@ -194,25 +198,25 @@ class Clerk:
             self.fail(SEEN, f"shown: {sorted(shown)}; ordered: {sorted(ordered)}")
         if typo:
             self.bank.counts["amounts changed before the signature"] += 1
-            self.booker.run("submit", contract, "bank_returned", "--as", self.booker.name,
-                            f"--arg=ref={typo}-undone", f"--arg=of={typo}",
-                            f"--arg=booked={self.town.today}")
+            self.booker.run("submit", contract, "bank_undo", "--as", self.booker.name,
+                            f"--arg=ref={typo}-undone", f"--arg=of={typo}")
 
     def export(self, contract: str, due: date, *options: str,
                codes: tuple[int, ...] = (0,), in_doubt: bool = False) -> list[Batch]:
-        """Orders what is due, and returns the new batches. An amount that is in doubt, as beside an
-        unbooked entry, is left out with exit code 1."""
+        """Orders what is due, and returns the new batches. An amount that is in doubt, as beside a
+        waiting line or a gap, is left out with exit code 1."""
         folder = self.orderer.home / "bank" / contract
         folder.parent.mkdir(exist_ok=True)
         export = ["bank", "export", contract, f"--due={due}", "--out", folder, *self.options,
                   *options]
-        if self.unbooked or in_doubt:
+        if self.unbooked or self.gap or in_doubt:
             codes = (*codes, 1)
         if not self.bank.plain and self.draw.random() < 0.3:
             self.sign_later(contract, export, codes)
         [report] = self.orderer.do(*export, codes=codes)
-        self.bank.counts["orders on hold"] += sum(one.get("cause") == "held"
-                                                  for one in report["left"])
+        causes = [one.get("cause") for one in report["left"]]
+        self.bank.counts["orders on hold"] += causes.count("held")
+        self.bank.counts["debits stopped by a gap"] += causes.count("gap")
         paths = sorted(set(folder.glob("*.xml")) - self.uploaded)
         self.uploaded.update(paths)
         batches = [batch for path in paths for batch in self.bank.read(str(path))]
@@ -225,6 +229,8 @@ class Clerk:
         for payment in batch.payments:
             if bars_on(payment) & self.barred:
                 self.fail("no blocked account or mandate is used", payment)
+            if payment.cents > 0 and self.gap:
+                self.fail(STOPS, payment)
         if batch.message in self.bank.messages:
             self.fail("a file's id is used once", batch)
         if self.bank.happens("lost file", today):

@@ -284,7 +284,8 @@ class Office(Institutions):
         balances = {}
         for reader, contract, families in (
                 (PAYER, CARE, "bank payable"), (PAYER, RECOVERY, "bank receivable"),
-                (TREASURY, TAX, "revenue owed"), (MANAGER, ENERGY, "wallet vat_due at_bank")):
+                (TREASURY, TAX, "revenue owed"), (PAYER, TAX, "bank_in"),
+                (MANAGER, ENERGY, "wallet vat_due at_bank")):
             for family in families.split():
                 balances |= {account["account"]: account["amount"] for account
                              in self.role(reader).lines("account", "list", f"{contract}/{family}")
@@ -292,10 +293,10 @@ class Office(Institutions):
         for contract, owner in LIST_OWNERS.items():
             self.role(owner).run("directory", "verify", contract)
         return {"books": books, "claims": claims, "balances": balances,
-                "bank": [self.booked_balance(name) for name in (ENERGY, CARE, RECOVERY, TAX)]}
+                "bank": [self.preview_import(name) for name in (ENERGY, CARE, RECOVERY, TAX)]}
 
-    def booked_balance(self, contract):
-        """What `bank import` compares with the bank's closing balance."""
+    def preview_import(self, contract):
+        """What `bank import` makes of a stranger's payment."""
         role = self.role(MANAGER if contract == ENERGY else PAYER)
         (role.home / "bank.csv").write_text(
             f"date;amount;name;text;balance\n{self.town.today};0.01;Nobody;Test;0.01\n")
@@ -304,4 +305,4 @@ class Office(Institutions):
                 f"party,name,iban\n{PAYER},Payer,{play_bank.iban('AT', 0)}\n")
             role.run("directory", "store", contract, "own.csv", "--owner", PAYER)
         [report] = role.lines("bank", "import", contract, "bank.csv", "--dry-run", codes=(1,))
-        return report["ledger"]["balance"]
+        return report["left"], report["ledger_only"], report["accounts"]

@@ -365,7 +365,7 @@ class Nodes(Ledger):
 
     def rebook(self, ref, day, amount, bill):
         self.act()
-        self.clerk.reassign(day, ref, bill)
+        self.clerk.reassign(ref, bill)
 
     def import_files(self):
         files = self.bank.deliver(self.today)
