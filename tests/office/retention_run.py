@@ -125,7 +125,8 @@ class Scene:
         path = self.settings(name=name, effective=FIRST_DAY, **settings)
         source = path.with_suffix(".rules")
         self.council.run("contract", "new", f"{harness.ROOT}/contracts/{release}{template}.rules",
-                         "--settings", path, "--out", source)
+                         "--settings", path, "--out", source,
+                         codes=(0, 1) if release else (0,))  # it may not read the holds
         self.council.run("proposal", "new", "contract", source)
 
     def send(self, signer, contract, events, codes=(0,)):
