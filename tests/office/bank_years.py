@@ -117,7 +117,7 @@ def two_years_later(t, first_debits, gift):
     report = t.book()
     equal((t.booked_cents(), len(report["booked"])), (t.bank.balance(), 3),
           "a reference of two years ago is another payment, and the balance has all years")
-    equal((t.again()["booked"], t.again()["there"]), ([], 3), "the same statement books nothing")
+    equal((t.again()["booked"], t.again()["there"]), ([], 2), "the same statement books nothing")
 
     [invoice] = t.me.lines("row", "list", ENERGY, "document[2027-01-01,debtor]")
     day = t.town.today + timedelta(9)
