@@ -4,17 +4,16 @@
 #include <string.h>
 
 #include "apps/common/bank/statements/bank_kept.h"
+#include "apps/common/bank/statements/bank_status.h"
 #include "apps/common/bank/tables/bank_tables.h"
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"
-#include "apps/formats/bank/match_batch.h"
-#include "apps/formats/bank/match_returns.h"
+#include "apps/formats/bank/lines.h"
 
 #define WRAPPED(name) extern typeof(name) __real_##name, __wrap_##name
 
-WRAPPED(match_take_batch);
-WRAPPED(match_take_return);
+WRAPPED(bank_status_apply);
 WRAPPED(bank_kept_store);
 WRAPPED(lines_has_gap);
 WRAPPED(bank_tables_send);
@@ -28,27 +27,12 @@ static bool is_planted(const char *name)
     return planted != NULL && strcmp(planted, name) == 0;
 }
 
-/* A rejected order that the bank books with its batch counts as a payment, */
-bool __wrap_match_take_batch(struct match *m, struct match_item *item, struct match_order *batch,
-                             bool has_id)
+/* A rejected order that the bank books with its batch counts as a payment. */
+void __wrap_bank_status_apply(struct bank_account *a, struct match *m, struct bank_status *ret)
 {
-    if (!is_planted("rejected-order-paid")) {
-        return __real_match_take_batch(m, item, batch, has_id);
-    }
-    const struct match_order *end = match_batch_end(m, batch);
-    for (struct match_order *o = batch; o < end; o++) {
-        o->rejection = NULL;
-    }
-    return __real_match_take_batch(m, item, batch, true);
-}
-
-/* and its take-back does not undo that. */
-void __wrap_match_take_return(struct match *m, struct match_item *item, struct match_order *o)
-{
-    if (is_planted("rejected-order-paid") && o->state == MATCH_WITHDRAWN) {
-        item->why = "its order is withdrawn";
-    } else {
-        __real_match_take_return(m, item, o);
+    __real_bank_status_apply(a, m, ret);
+    for (size_t i = 0; i < m->order_count && is_planted("rejected-order-paid"); i++) {
+        m->orders[i].rejection = NULL;
     }
 }
 

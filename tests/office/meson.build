@@ -6,6 +6,9 @@ office_scripts = {
   'office_nodes_caseload': [
     files('care_years.py'), ['--caseload', '--nodes', '--months', '4', '--funders', 'two'],
   ],
+  'office_nodes_habits_care': [files('bank_habits.py'), ['care', '--count', '5']],
+  'office_nodes_habits_energy': [files('bank_habits.py'), ['energy', '--count', '5']],
+  'office_nodes_habits_tax': [files('bank_habits.py'), ['tax', '--count', '5']],
   'office_nodes_tax': [
     files('tax.py'), ['--nodes', '--brief', '--years', '1', '--seed', '2', '--count', '2'],
   ],
@@ -26,8 +29,8 @@ concordat_bugs = executable(
   files('../../cli/main.c', 'bugs.c'),
   c_args: cli_args,
   link_args: [
-    '-Wl,--wrap=bank_kept_store', '-Wl,--wrap=match_take_batch',
-    '-Wl,--wrap=match_take_return', '-Wl,--wrap=lines_has_gap', '-Wl,--wrap=settle_run',
+    '-Wl,--wrap=bank_kept_store', '-Wl,--wrap=bank_status_apply',
+    '-Wl,--wrap=lines_has_gap', '-Wl,--wrap=settle_run',
     '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_tables_send',
     '-Wl,--wrap=list_import_refuse_corrected',
   ],
@@ -37,11 +40,12 @@ concordat_bugs = executable(
 
 # Each must be found within these seeds.
 foreach bug, call : {
-  'rejected-order-paid': [files('energy_years.py'), '--months', '6'],
+  'rejected-order-paid': [files('bank_habits.py'), 'energy', '--seed', '5'],
   'order-without-amounts': [files('energy_years.py'), '--months', '6', '--sparse'],
   'days-left-unsettled': [files('energy_years.py'), '--months', '6', '--sparse'],
   'calendar-read-by-end': [files('energy_years.py'), '--months', '6', '--sparse'],
-  'early-entry-forgotten': [files('tax.py'), '--nodes', '--brief', '--years', '1'],
+  'early-entry-forgotten': [files('bank_habits.py'), 'tax'],
+  'gap-overlooked': [files('bank_habits.py'), 'energy', '--seed', '5'],
   'repayment-sent-back': [files('care_years.py'), '--nodes', '--months', '6'],
   'raised-rate-unlisted': [files('care_years.py'), '--caseload', '--months', '6'],
   'former-funder-charged': [files('care_years.py'), '--caseload', '--months', '6'],

@@ -9,6 +9,7 @@ import argparse
 import collections
 import dataclasses
 import datetime
+import functools
 import random
 import sys
 import time
@@ -152,20 +153,22 @@ def parser(description, bugs):
     return options
 
 
-def main(invent, play, args, bugs):
-    """`bugs` has the checks that may find each planted bug."""
+def main(invent, play, args, bugs, summarize=lambda totals: ()):
+    """`bugs` has the checks that may find each planted bug. `summarize` may take counts out of the
+    totals, and returns lines in their place."""
     if args.bug:
         sys.exit(0 if find_bug(invent, play, args, bugs[args.bug]) else 1)
     seeds = range(args.seed, args.seed + args.count)
     passed, totals = 0, collections.Counter()
+    run = functools.partial(run_seed, invent, play, args=args)
     with ProcessPoolExecutor(args.jobs) as pool:
-        for run in [pool.submit(run_seed, invent, play, seed, args) for seed in seeds]:
-            report, counts = run.result()
+        for report, counts in pool.map(run, seeds) if args.jobs > 1 else map(run, seeds):
             passed += counts is not None
             totals.update(counts)
             print(report, flush=True)
     if not args.show:
+        summary = list(summarize(totals))
         for kind, count in totals.items():
             print(f"{count or 'never':>7}  {kind}")
-        print(f"{passed} of {args.count} seeds pass")
+        print(*summary, f"{passed} of {args.count} seeds pass", sep="\n")
     sys.exit(0 if passed == args.count else 1)

@@ -66,6 +66,14 @@ class Role:
         out = self.run(*words, "--json", codes=codes).stdout
         return [json.loads(line) for line in out.splitlines()]
 
+    def send(self, contract, events):
+        """Each is an action and its arguments."""
+        (self.home / "events.jsonl").write_text("".join(
+            json.dumps({"action": action, "args": args}, default=str) + "\n"
+            for action, args in events))
+        if events:
+            self.run("submit", contract, "--events=events.jsonl", f"--as={self.name}")
+
     def wait_for_today(self, contract):
         """The ledger's time follows the clocks by a heartbeat, and due timers fire first. This
         role must sign the contract's `bank_withdraw`, which is sent to be rejected."""
@@ -169,6 +177,34 @@ class Town:
         os.environ["OFFICE_BUG"] = bug
         self.programs[words] = f"{BUILD}/tests/office/concordat_bugs"
 
+    def stop(self):
+        for node in self.bench.nodes:
+            if pid := self.bench.lab.pid(node):
+                self.bench.kill(node, signal.SIGTERM)
+                with contextlib.suppress(ChildProcessError):
+                    os.waitpid(pid, 0)  # or its CPU time would count for a later command
+
+    def check_logs(self):
+        if findings := self.bench.findings():
+            raise Failure("the nodes log no internal error", "\n".join(findings))
+
+    def save(self, copy):
+        """Stops the nodes, and copies the ledger and everybody's files to that new folder."""
+        self.stop()
+        subprocess.run(["cp", "-a", self.folder, copy], check=True)
+
+    def restore(self, copy, day):
+        """Starts again from a copy, on a later day than the copy's. Its cost counts from now."""
+        self.stop()
+        self.began = time.process_time() + children_seconds()
+        self.today, self.commands = None, 0
+        shutil.rmtree(self.folder)
+        subprocess.run(["cp", "-a", copy, self.folder], check=True)
+        self.go(day)
+        for node in self.bench.nodes:
+            self.bench.start(node)
+        self.bench.wait_well()
+
     def install(self, build):
         """Replaces the command, and the nodes one by one."""
         self.bench.cli = harness.lab_module.binary(build, "concordat")
@@ -199,8 +235,7 @@ def founded(day, args, build=BUILD):
         yield town
         if args.prune and not town.pruned_records():
             raise Failure("history is pruned", "the story is too short for that")
-        if findings := town.bench.findings():
-            raise Failure("the nodes log no internal error", "\n".join(findings))
+        town.check_logs()
     finally:
         town.bench.down()
         if args.keep:

@@ -18,8 +18,7 @@ UNAIDED = "orders and returns are booked unaided"
 STOPS = "a missing statement stops all debits"
 SEEN = "every ordered amount is one that the signer saw"
 # Those of bugs.c, and the checks that may find them.
-BUGS = {"rejected-order-paid": [UNAIDED], "early-entry-forgotten": [UNAIDED],
-        "order-without-amounts": [SEEN]}
+BUGS = {"order-without-amounts": [SEEN]}
 COUNTED = ("imports that left an entry", "orders on hold", "debits stopped by a gap",
            "transfers checked for debts", "previews signed later",
            "amounts changed before the signature")
