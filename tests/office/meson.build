@@ -45,7 +45,7 @@ foreach bug, call : {
   'days-left-unsettled': [files('energy_years.py'), '--months', '6', '--sparse'],
   'calendar-read-by-end': [files('energy_years.py'), '--months', '6', '--sparse'],
   'early-entry-forgotten': [files('bank_habits.py'), 'tax'],
-  'gap-overlooked': [files('bank_habits.py'), 'energy', '--seed', '5'],
+  'gap-overlooked': [files('bank_habits.py'), 'tax', '--seed', '200'],
   'repayment-sent-back': [files('care_years.py'), '--nodes', '--months', '6'],
   'raised-rate-unlisted': [files('care_years.py'), '--caseload', '--months', '6'],
   'former-funder-charged': [files('care_years.py'), '--caseload', '--months', '6'],
