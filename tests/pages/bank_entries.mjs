@@ -1,4 +1,4 @@
-// Deciding on a bank entry: one that waits, one of a statement's preview, or a booked one.
+// The reconciliation screen: deciding on a line that waits or is assigned, and signing.
 
 /** Searches for a name or an identifier, and chooses the result that has `option`, if given. */
 async function pick(page, label, text, option) {
@@ -8,16 +8,18 @@ async function pick(page, label, text, option) {
   await page.press(results.getByRole("radio", { name: option ?? (isName ? text : /./) }).last());
 }
 
-/**
- * `row` is a row, or its name. `kind` is a key of pages/words, or "=ORDER". Without `kind`, `who` and
- * `shares`, the suggestion stands. `audit` runs when the form is filled in.
- */
-export async function decide(page, row, { kind, who, option, shares, audit }) {
+/** Presses the button with one of these words in a row, or in the row with that name. */
+export async function pressInRow(page, row, ...words) {
   const found = row instanceof RegExp ? page.getByRole("row", { name: row }) : row;
-  const name = new RegExp(`^(${page.t("bank.entry.decide")}|${page.t("bank.entry.correct")}) `);
-  await page.press(found.getByRole("button", { name }).or(found.getByRole("link", { name })).first());
+  const name = new RegExp(`^(${words.map((word) => page.t(word)).join("|")}) `);
+  await page.press(found.getByRole("button", { name }).first());
+}
+
+/** `kind` is a key of pages/words. `audit` runs when the form is filled in. */
+export async function decide(page, row, { kind, who, option, shares, audit }) {
+  await pressInRow(page, row, "bank.entry.decide", "bank.entry.correct");
   const chosen = shares ? "community.decide.split" : kind;
-  if (chosen) await page.choose("bank.entry.kind", chosen[0] === "=" ? chosen : page.t(chosen));
+  if (chosen) await page.choose("bank.entry.kind", page.t(chosen));
   if (who) await pick(page, page.t("bank.entry.for"), who, option);
   for (const [at, [whose, amount]] of (shares ?? []).entries()) {
     const label = (what) => page.t(`community.split.${what}`, { number: at + 1 });
@@ -26,5 +28,10 @@ export async function decide(page, row, { kind, who, option, shares, audit }) {
   }
   await page.field("bank.entry.kind").waitFor();
   await audit?.();
-  await page.press(kind === "community.decide.skip" ? "bank.entry.leave_out" : "bank.entry.preview");
+  await page.press("bank.entry.preview");
+}
+
+export async function confirmBookings(page) {
+  await page.press("community.book");
+  await page.sees("bank.statement.saved");
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { decide } from "./bank_entries.mjs";
+import { confirmBookings, decide, pressInRow } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { play } from "./stage.mjs";
@@ -12,6 +12,7 @@ import { excuseAll } from "./reading_gaps.mjs";
 const [CONTRACT, MANAGER, ANNA] = ["solar.hill", "hill.office", "solar.hill.m1"];
 const [BEN, BATCH] = ["solar.hill.m2", "DD000000-1-ABCDEF"];
 const TODAY = new Date().toISOString().slice(0, 10);
+const daysAgo = (count) => new Date(Date.parse(TODAY) - count * 864e5).toISOString().slice(0, 10);
 const REJECTION = `<Document><CstmrPmtStsRpt>
 <OrgnlGrpInfAndSts><OrgnlMsgId>${BATCH}</OrgnlMsgId></OrgnlGrpInfAndSts>
 <OrgnlPmtInfAndSts><OrgnlPmtInfId>${BATCH}</OrgnlPmtInfId><TxInfAndSts>
@@ -219,25 +220,28 @@ async function writeToOne(stage, page) {
 }
 
 async function importStatement(stage, page, ...rows) {
-  const statement = ["Booking date;Amount;Name;IBAN;Reference", ...rows, ""].join("\n");
+  const statement = ["Booking date;Amount;Balance;Name;IBAN;Reference", ...rows, ""].join("\n");
   await page.go(`#/bank/${CONTRACT}`);
-  await page.press("bank.import");
+  await page.press("bank.reconcile");
   await page.upload("community.statement", stage.scratch("bank.csv", statement));
 }
 
+const BENS_PAYMENT = `${daysAgo(40)};14.40;114.40;Ben Maier;DE89370400440532013000;Power`;
+
 async function takeOut(stage, page) {
-  await importStatement(stage, page, "2022-11-15;14.40;Ben Maier;DE89370400440532013000;Power");
+  await importStatement(stage, page, BENS_PAYMENT);
   await page.press("community.mapping.confirm");
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
-  await page.press("shell.back");
-  await page.press("bank.bookings");
-  await row(page, /Ben Maier.*€14\.40/);
+  await confirmBookings(page);
+  assert.equal(await balanceOf(stage, BEN), "0.00 EUR");
+  await page.go(`#/person/${BEN}`);
+  await page.press("bank:event.bank_correct");
+  await row(page, /€14\.40.*Ben Maier.*payment received/);
   await step(stage, page, "books-bookings");
-  await decide(page, /€14\.40/, { kind: "community.decide.undo" });
-  await row(page, /Ben Maier.*booking reversed/);
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
+  await decide(page, /€14\.40/, { kind: "community.decide.skip" });
+  await row(page, /Ben Maier.*-€14\.40.*booking reversed/);
+  await confirmBookings(page);
+  await page.go(`#/person/${BEN}`);
+  await row(page, /Booking error corrected.*-€14\.40/);
   await page.go(`#/community/${CONTRACT}/members`);
   await row(page, /Ben Maier.*owes €14\.40/);
   assert.equal(await balanceOf(stage, BEN), "-14.40 EUR");
@@ -265,8 +269,9 @@ async function returnedPayment(stage, page) {
   await step(stage, ben, "books-returned-home");
   await ben.go("#/my/account");
   await ben.sees("my.why.debit_returned", { reason: ben.t("bank.reason.AM04") });
+  await ben.sees("my.why.bank_undo");
   await ben.context().close();
-  stage.ok("he is asked for the whole amount, and his account says what came back");
+  stage.ok("he is asked for the whole amount, and his account tells a return from a correction");
 }
 
 async function paidMeanwhile(stage, page) {
@@ -290,8 +295,7 @@ async function rejectedDebit(stage, page) {
   await page.go(`#/bank/${CONTRACT}/statement`);
   await page.upload("community.statement", stage.scratch("status.xml", REJECTION));
   await row(page, /Ben Maier.*The account is closed.*will be withdrawn/);
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
+  await confirmBookings(page);
   await page.go("#/");
   await page.press(page.getByRole("link", { name: page.t("bank.task.failed", { count: 1 }) }));
   await row(page, /Ben Maier.*The account is closed.*On hold.*€14\.40.*another account/);
@@ -306,51 +310,74 @@ async function rejectedDebit(stage, page) {
   stage.ok("a rejected debit is a task and a record on his page, with its reason and a letter");
 }
 
-async function waitingEntries(stage, page) {
-  await importStatement(stage, page, `${TODAY};200.00;Wrong file;;Never saved`);
-  await page.sees("bank.statement.keep.hint"); // it is not among the three that wait below
-  const rows = [
-    `${TODAY};14.40;MAIER Ben;AT026000000001349870;Thank you`,
-    `${TODAY};9.00;Granny;AT483200000012345864;For both`,
-    `${TODAY};3.00;Stranger;;Rent`,
-  ];
-  await importStatement(stage, page, ...rows);
-  await shows(page, "bank.statement.undecided", "3");
-  await step(stage, page, "books-statement");
-  await page.press("bank.statement.keep");
-  await page.sees("bank.statement.kept");
-  await page.go("#/");
-  await page.press(page.getByRole("link", { name: page.t("bank.task.unbooked", { count: 3 }) }));
-  await row(page, /MAIER Ben.*Thank you.*bank\.csv.*Possibly Ben Maier.*€14\.40/);
-  await page.sees("bank.failed.held");
-  await step(stage, page, "books-waiting");
+const TODAYS_LINES = [
+  `${TODAY};14.40;128.80;MAIER Ben;AT026000000001349870;Thank you`,
+  `${TODAY};2.00;130.80;HUBER Anna;;Cake`,
+  `${TODAY};1.00;131.80;Sun Farm;;Eggs`,
+  `${TODAY};9.00;140.80;Granny;AT483200000012345864;For both`,
+  `${TODAY};3.00;143.80;Stranger;;Rent`,
+];
 
-  const colleague = await stage.signIn(MANAGER, { at: `#/bank/${CONTRACT}` });
-  await decide(colleague, /€14\.40/, { shares: [["Anna", "4.40"], ["Ben", "10"]] });
+async function suggestions(stage, page) {
+  await importStatement(stage, page, `${TODAY};200.00;314.40;Wrong file;;Never saved`);
+  await page.reach("community.book"); // it is not among the five that wait below
+  await importStatement(stage, page, ...TODAYS_LINES);
+  await page.sees("bank.statement.recorded", { number: 5 });
+  await step(stage, page, "books-statement");
+  await confirmBookings(page);
+  assert.equal(await balanceOf(stage, BEN), "-14.40 EUR");
+  await page.go(`#/bank/${CONTRACT}`);
+  await page.sees("bank.failed.held");
+  await page.go("#/");
+  await page.press(page.getByRole("link", { name: page.t("bank.task.unbooked", { count: 5 }) }));
+  await row(page, /MAIER Ben.*AT02.*Thank you.*€14\.40.*Ben Maier/);
+  await shows(page, "bank.balance.bank", "€143.80");
+  await shows(page, "bank.balance.ledger", "€114.40");
+  await shows(page, "bank.balance.waiting", "€29.40");
+  await expect(page.control("community.book")).toHaveCount(0);
+  await step(stage, page, "books-waiting");
+  stage.ok("lines wait with their texts beside the balances, and no suggestion is booked unasked");
+
+  const colleague = await stage.signIn(MANAGER, { at: `#/bank/${CONTRACT}/statement` });
+  await decide(colleague, /MAIER Ben/, { shares: [["Anna", "4.40"], ["Ben", "10"]] });
   await colleague.reach("community.book");
-  await decide(page, /€14\.40/, { audit: () => step(stage, page, "books-entry") });
-  await row(page, /Ben Maier.*payment received.*€14\.40/);
-  await step(stage, page, "books-entry-preview");
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.press(page.getByRole("checkbox", { name: /^Sun Farm/ }));
+  await page.press(page.getByRole("button", { name: page.t("bank.waiting.accept", { count: 2 }) }));
+  await row(page, /Ben Maier.*€14\.40.*payment received/);
+  await row(page, /Anna Huber.*€2\.00.*payment received/);
+  await step(stage, page, "books-accepted");
+  await confirmBookings(page);
+  await shows(page, "bank.balance.waiting", "€13.00");
   await colleague.press("community.book");
+  await colleague.sees("outbox.changed");
   await colleague.sees("bank.entry.meanwhile");
   await colleague.context().close();
   assert.equal(await balanceOf(stage, BEN), "0.00 EUR");
-  stage.ok("of two decisions on one waiting entry, only the first is booked");
+  stage.ok("one signature books the ticked suggestions, and a colleague's decision is not booked too");
+}
 
-  await page.press("shell.back");
-  await decide(page, /€3\.00/, { kind: "community.decide.skip" });
-  await page.sees("bank.entry.left_out");
-  await page.press("shell.back");
+async function decisions(stage, page) {
+  const anna = await balanceOf(stage, ANNA);
+  await page.press("bank.bookings");
+  await pressInRow(page, /HUBER Anna/, "bank.entry.undo");
+  await row(page, /Anna Huber.*-€2\.00.*booking reversed/);
+  await confirmBookings(page);
+  await row(page, /HUBER Anna.*Cake.*was undone/);
+  assert.equal(Number.parseFloat(await balanceOf(stage, ANNA)).toFixed(2), (Number.parseFloat(anna) - 2).toFixed(2));
+  stage.ok("an undone line waits again, with its text");
+
+  for (const name of [/HUBER Anna/, /Sun Farm.*Eggs/, /Stranger/]) {
+    await decide(page, name, { kind: "community.decide.skip" });
+    await page.sees("bank.entry.check");
+  }
   async function audit() {
     await step(stage, page, "books-split");
     await page.enter(page.getByRole("searchbox", { name: page.t("community.split.who", { number: 2 }) }), "135");
     await page.sees("list.none"); // nobody has this number, unlike Anna's 01
   }
-  await decide(page, /€9\.00/, { shares: [["01", "4"], ["Ben", "5"]], audit });
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 2, all: 2 });
+  await decide(page, /Granny/, { shares: [["01", "4"], ["Ben", "5"]], audit });
+  await page.sees("community.equal");
+  await confirmBookings(page);
   await page.press("shell.back");
   await shows(page, "bank.unbooked", "€0.00");
   await shows(page, "bank.failed.to_follow_up", "€0.00");
@@ -362,12 +389,50 @@ async function waitingEntries(stage, page) {
   await step(stage, page, "books-outdated");
   stage.ok("the letter that asked him to pay is outdated");
 
-  await importStatement(stage, page, ...rows);
-  await page.sees("community.booked.there", { count: 2 });
-  await page.press("bank.statement.left_out");
-  await row(page, /Stranger.*€3\.00/);
+  await importStatement(stage, page, ...TODAYS_LINES);
+  await page.sees("bank.statement.there", { number: 5 });
+  await page.press("bank.bookings");
+  await row(page, /Stranger.*€3\.00.*not in these books/);
   await expect(page.control("community.book")).toHaveCount(0);
   stage.ok("the statement books nothing again");
+}
+
+async function gapAndConflict(stage, page) {
+  const first = `${daysAgo(60)};20.00;90.00;Town hall;;Grant`;
+  await importStatement(stage, page, first);
+  await shows(page, "bank.balance.gap", "€10.00");
+  await confirmBookings(page);
+  await page.go("#/");
+  await page.press(page.getByRole("link", { name: page.t("bank.task.gap") }));
+  await page.sees("bank.gap", { sum: "€10.00" });
+  await step(stage, page, "books-gap");
+  await page.press("bank.gap.skip");
+  await page.sees("bank.gap.skipping");
+  await confirmBookings(page);
+  await shows(page, "bank.balance.gap.skipped", "€10.00");
+  await importStatement(stage, page, `${daysAgo(50)};10.00;100.00;Ben Maier;DE89370400440532013000;Power`);
+  await confirmBookings(page);
+  await shows(page, "bank.balance.ledger", "€123.80");
+  await expect(page.getByText(page.t("bank.balance.gap.skipped"))).toHaveCount(0);
+  assert.equal(await balanceOf(stage, BEN), "15.00 EUR");
+  stage.ok("a missing statement is a task; its gap can be accepted, and closes when it is imported");
+
+  const corrected = [`${daysAgo(50)};6.00;96.00;Club;;Hall`, `${daysAgo(50)};4.00;100.00;Choir;;Hall`];
+  await importStatement(stage, page, first, ...corrected, BENS_PAYMENT);
+  await page.sees("bank.conflict.day_differs", { file: "bank.csv" });
+  await expect(page.getByRole("table", { name: page.t("bank.conflict.recorded") })).toContainText("€10.00");
+  await expect(page.getByRole("table", { name: page.t("bank.conflict.rows") })).toContainText("Choir");
+  await expect(page.control("community.book")).toHaveCount(0);
+  await page.press("bank.replace");
+  await step(stage, page, "books-conflict");
+  await page.press("bank.replace.preview");
+  await row(page, /Ben Maier.*-€10\.00.*booking reversed/);
+  await step(stage, page, "books-replacing");
+  await confirmBookings(page);
+  await row(page, /Choir.*Hall.*€4\.00/);
+  await shows(page, "bank.balance.waiting", "€30.00");
+  assert.equal(await balanceOf(stage, BEN), "5.00 EUR");
+  stage.ok("a conflict lists both sides, and replacing undoes the booking of the wrong line");
 }
 
 async function correctPrices(stage, page) {
@@ -506,7 +571,9 @@ await play(async (stage) => {
   await returnedPayment(stage, page);
   await paidMeanwhile(stage, page);
   await rejectedDebit(stage, page);
-  await waitingEntries(stage, page);
+  await suggestions(stage, page);
+  await decisions(stage, page);
+  await gapAndConflict(stage, page);
   await laterPayment(stage, page);
   await firstVersion(stage);
 });

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { decide as decideEntry } from "./bank_entries.mjs";
+import { confirmBookings, decide as decideEntry } from "./bank_entries.mjs";
 import { choosePerson } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { comeBack, signUp, step } from "./journey.mjs";
@@ -340,8 +340,7 @@ async function pay(bram, mother) {
 
   await payer.go(`#/bank/${CARE}/statement`);
   await payer.upload("community.statement", statementOf(xml));
-  await payer.press("community.book");
-  await payer.sees("community.recorded");
+  await confirmBookings(payer);
   await step(stage, payer, "care-22-statement");
   for (const page of [mother, bram]) {
     await home(page);
@@ -382,8 +381,7 @@ async function sharedAccount({ payer, iban }) {
   const entry = (value) => payer.getByRole("row", { name: euros(value) });
   async function book() {
     await payer.sees("community.equal");
-    await payer.press("community.book");
-    await payer.sees("community.recorded");
+    await confirmBookings(payer);
   }
   await payer.upload("community.statement", stage.scratch("gedeeld.sta", lines.join("\n")));
   await payer.press(payer.getByRole("checkbox", { name: RECOVERY }));
@@ -392,7 +390,7 @@ async function sharedAccount({ payer, iban }) {
   await book();
   await step(stage, payer, "care-22-shared-account");
   await payer.upload("community.statement", stage.scratch("opnieuw.sta", lines.join("\n")));
-  await payer.press("bank.statement.correctable");
+  await payer.press("bank.bookings");
   await decideEntry(payer, entry(9000), { kind: "community.own.funding" });
   await book();
   const balance = (account) => stage.run("account", "show", account, as(PAYER));

@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
-import { decide } from "./bank_entries.mjs";
+import { confirmBookings, decide } from "./bank_entries.mjs";
 import { deployCommunity } from "./community_contract.mjs";
 import { expect } from "./expect.mjs";
 import { reword } from "./reword.mjs";
@@ -345,17 +345,15 @@ async function bank(stage, page, data) {
   const [back, ref] = python(stage, BANK, data.iban, twin.file, other, "T").split(" ");
   await page.go(`#/bank/${PAGE}/statement`);
   await page.upload("community.statement", statement);
-  await page.sees("community.unequal");
   await page.sees("<b>Unknown</b>");
   await decide(page, /12[.,]50/, { who: "c02" });
   // A debit quotes the first order and is 3 EUR higher, without a return code.
   const returned = again.orders[0].id;
-  await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: `=${returned}` });
+  const audit = () => page.enter("bank.entry.order", returned);
+  await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: "bank.entry.kind.order", audit });
   await page.sees("community.equal");
-  await page.press("community.book");
-  const count = again.orders.length + 3; // with the transfer, the return and its fee
-  await page.sees("community.recorded", { count, all: count });
-  await receiptOf(stage, page, "bank_returned"); // each decided entry has a request of its own
+  await confirmBookings(page);
+  await receiptOf(stage, page, "bank_received");
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
   await stage.run("bank", "import", TWIN, other, ...answers, "--fees", OWN, withLists(stage));
@@ -371,8 +369,7 @@ async function bank(stage, page, data) {
   writeFileSync(report, `<Document>${body}</Document>`);
   await page.upload("community.statement", report);
   await page.sees("community.rejected.withdrawn");
-  await page.press("community.book");
-  await page.control("community.book").waitFor({ state: "detached" });
+  await confirmBookings(page);
   await receiptOf(stage, page, "bank_withdraw");
   await page.go(`#/community/${PAGE}/members`);
   stage.ok("a status report withdraws the orders that it rejects");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { decide } from "./bank_entries.mjs";
+import { confirmBookings, decide } from "./bank_entries.mjs";
 import { addDays, isoDay } from "./dues_story/calendar.mjs";
 import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
@@ -305,8 +305,7 @@ async function newcomer(stage, page) {
   await page.upload("community.statement", stage.scratch("releve.csv", statement));
   await page.press("community.mapping.confirm");
   await page.sees("bank.entry.unexchanged", { name: "Mamie Rey" });
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 2, all: 2 });
+  await confirmBookings(page);
   await step(stage, page, "currency-statement");
   await page.go("#/person/galet.m17");
   await page.sees("local:history.22.1.payable");
@@ -347,7 +346,7 @@ async function spendingDuringCorrections(stage, page, member) {
     await page.locator("[data-receipt]").waitFor();
   }
   await page.go(`#/bank/${CONTRACT}/bookings`);
-  await decide(page, /Mamie Rey.*\b50,00/, { who: "Paul Garnier" });
+  await decide(page, /\b50,00.*Mamie Rey/, { who: "Paul Garnier" });
   await confirmAfterSpending("20", "community.book", [/ 0,00\sGAL 9\s000,00/, / 0,00\sGAL 8\s980,00/]);
   await issue(page, "galet.m17", "cash-0", "500");
   await page.press(page.getByRole("link", { name: page.t("local:event.reverse_top_up") }));

@@ -6,7 +6,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { unzipSync } from "fflate";
-import { decide } from "./bank_entries.mjs";
+import { confirmBookings, decide, pressInRow } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { lyon } from "./own_community_lyon.mjs";
@@ -291,14 +291,13 @@ async function book(stage, page) {
   await decide(page, /15,00/, { shares: shares("4") });
   await page.sees(/14[.,]50/);
   await german(stage, page);
+  await pressInRow(page, /15,00/, "bank.entry.drop");
   await decide(page, /15,00/, { shares: shares("4,50") });
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 2, all: 2 });
+  await confirmBookings(page);
   assert.equal(await page.getByText(/14[.,]50/).count(), 0);
   await german(stage, page, "setup-split");
   await page.upload("community.statement", statement(`16.11.2022;2,00;Huber 3;${iban(3)};Strom`));
-  await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
+  await confirmBookings(page);
   const mt940 = [
     ":20:1",
     `:25:${iban(99)}`,
@@ -310,7 +309,8 @@ async function book(stage, page) {
     "-",
   ];
   await page.upload("community.statement", stage.scratch("Auszug.sta", mt940.join("\r\n")));
-  await page.sees("community.booked.there", { count: 1 });
+  await page.sees("bank.conflict.other_format", { file: "Auszug.sta" });
+  await expect(page.control("community.book")).toHaveCount(0);
   await german(stage, page);
   await page.go(`#/community/${CONTRACT}/month`);
   stage.ok(

@@ -1,14 +1,24 @@
 /** Runs `bank import`, and checks what it asks to sign against what it reports. */
 import { Amount } from "concordat";
 import { type Essence, filesOf, type Job, runJob } from "../jobs/job";
+import type { Options } from "../jobs/questions";
 import { isCommunity } from "../my/shapes";
-import { type Event, insist } from "../outbox/requests";
+import { type Event, insist, type Unsigned } from "../outbox/requests";
 import { noteChange } from "../shell/cache";
-import type { Finding } from "../shell/findings";
+import { hex } from "../shell/hex";
 import { translateText } from "../shell/messages";
 import { visit } from "../shell/visit";
 import { UserError } from "../shell/words";
 import type { Bank } from "./contract";
+import { sumOf } from "./files";
+import {
+  type Conflict,
+  grouped,
+  type Rejection,
+  type Report,
+  type Step,
+  waitingIn,
+} from "./report";
 
 /** A bank account, as an import sees it. */
 export interface Account {
@@ -19,91 +29,33 @@ export interface Account {
   organiser: string | undefined;
 }
 
-export interface Entry {
-  ref: string;
-  day: string;
-  amount: string;
-  who?: string;
-  /** Of a booked payment. */
-  shares?: Entry[];
-  /** As the statement has them. */
-  name?: string;
-  iban?: string;
-  text?: string;
-  /** The name of the statement's file, for an entry that is not booked. */
-  file?: string;
+type OfBooking = "ref" | "booked" | "amount" | "purpose" | "way" | "batch" | "who" | "paid_by";
+type OfOthers = "of" | "of_line" | "return_code" | "why" | "booked_as" | "booked_in";
+type Args = Partial<Record<OfBooking | OfOthers, string>>;
+
+interface RecordArgs {
+  account_id: string;
+  account_state: Record<"closed" | "closing" | "gap" | "skipped_gap", string>;
+  new_lines: { line: string; amount: string; rest?: string }[];
+  struck_lines: string[];
 }
 
-export interface Unmatched extends Entry {
-  why?: string;
-  /** `why` without its advice for the command line. */
-  cause?: string;
-  /** The direct debit order that the entry may carry out. */
-  debit_of?: string;
-  duplicate_of?: string | null;
-  /** The order or batch that the entry may return. */
-  return_of?: string;
-  /** Two parties, of different contracts, that the entry fits. */
-  choices?: string[];
-  likely?: string[];
-  /** Its IBAN, if the entry is of another account than the import. */
-  account?: string;
-}
+type Result = Report | { conflict: Conflict };
 
-export interface Booked extends Entry {
-  what: "collected" | "paid" | "received" | "charged" | "returned" | "undone";
-  reason?: string;
-}
-
-export interface Rejection {
-  order: string;
-  batch: string;
-  who: string;
-  amount: string;
-  return_code: string;
-  state: "withdrawn" | "withdrawn_before" | "open" | "booked" | "returned";
-}
-
-export interface Report {
-  account: string;
-  statements: number;
-  /** The number of status reports. */
-  reports: number;
-  there: number;
-  booked: Booked[];
-  left: Unmatched[];
-  kept: Unmatched[];
-  left_out: Entry[];
-  ledger_only: Entry[];
-  correctable: Entry[];
-  rejections: Rejection[];
-  notes: { kind: string; who?: string; why: string }[];
-  other_contracts: string[];
-  superfluous: string[];
-  not_skipped: string[];
-  bank: { in: string; out: string; net: string };
-  ledger: { net: string };
-  skipped: string;
-  /** Of rejected orders whose other entry is on another statement. */
-  cancelled: string;
-  balance_difference: string;
-  equal: boolean;
-  /** If not, `equal` goes by the closing balances, or the files are mere notifications. */
-  movements_agree: boolean;
-}
-
-type Name = "ref" | "booked" | "amount" | "purpose" | "way" | "batch" | "who" | "return_code";
-export type Args = Partial<Record<Name | "paid_by", string>>;
-
-export interface Booking extends Job<Report, Args> {
-  /** Stores what the ledger does not get: unbooked entries, decisions, rejections and accounts. */
+export interface Booking extends Job<Result, Args> {
+  /** Stores what the ledger does not get: the texts of waiting lines, rejections and accounts. */
   keep(): Promise<void>;
+  /** The same once her decisions are recorded, so that the directory follows the ledger. */
+  keepRecorded(): Promise<void>;
 }
 
-const BOOKINGS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
-const ACTIONS = [...BOOKINGS, "bank_withdraw", "assign_advance"];
+const ASIDES = ["bank_set_aside", "bank_undo_aside"];
+const BOOKINGS = ["bank_received", "bank_paid", "bank_own", "bank_returned", "bank_undo"];
+const STEPS = [...BOOKINGS, ...ASIDES, "assign_advance"];
+const ACTIONS = [...STEPS, "bank_record", "bank_withdraw"];
+const REQUEST_ID_BYTES = 16;
 
-export async function accountOf(of: Bank, others: string[]): Promise<Account> {
+export function accountOf(of: Bank, others: string[]): Account {
   const admit = isCommunity(of.schema)
     ? of.schema.events.find(({ name }) => name === "admit")
     : undefined;
@@ -111,6 +63,8 @@ export async function accountOf(of: Bank, others: string[]): Promise<Account> {
 }
 
 /** A large batch is recorded in parts: NAME, NAME~0001 and so on. */
+const batchOf = ({ batch }: Args) => batch?.split("~")[0];
+
 function checkWithdrawals(shown: Rejection[], events: Event<Args>[], isShared: boolean): void {
   const withdrawn = shown.filter(({ state }) => state === "withdrawn");
   insist(events.length === withdrawn.length, "other withdrawals than those shown");
@@ -118,75 +72,149 @@ function checkWithdrawals(shown: Rejection[], events: Event<Args>[], isShared: b
     const { order, batch, who, return_code: code } = withdrawn[index] as Rejection;
     const same =
       who === (isShared ? `${contract}/${args.who}` : args.who) &&
-      batch === args.batch?.split("~")[0] &&
+      batch === batchOf(args) &&
       code === (args.return_code ?? code);
     insist(same, `the withdrawal ${order}`);
   }
 }
 
-/** A funder's advance is a funding entry, and the event that follows it. */
-export function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boolean): void {
-  let count = 0;
-  for (const [index, { contract, action, args }] of all.entries()) {
-    if (action === "assign_advance") {
-      const funding = all[index - 1];
-      const follows = funding?.action === "bank_own" && funding.contract === contract;
-      insist(follows && funding?.args.ref === args.ref, `the advance ${args.ref}`);
-      continue;
-    }
-    insist(count < shown.length, "other bookings than those shown");
-    const { ref, day, who = "", amount, what } = shown[count++] as Booked;
-    const isOut = action === "bank_paid" || args.way === "out";
-    const signed = args.amount && `${isOut ? "-" : ""}${args.amount}`;
-    const prefix = isShared ? `${contract}/` : "";
-    const next = all[index + 1];
-    const funder = next?.action === "assign_advance" ? `:${next.args.paid_by}` : "";
-    const name = action === "bank_own" ? `@${args.purpose}${funder}` : args.who;
-    const same =
-      signed === undefined
-        ? who.startsWith(prefix) && (what === "returned" || what === "undone")
-        : who === prefix + name && new Amount(amount).equals(signed);
-    insist(same && ref === args.ref && day === args.booked, `the booking ${args.ref}`);
+/** Each new line is shown in full, as steps or as waiting, and the last state is the balance shown. */
+function checkRecords(report: Report, records: RecordArgs[]): void {
+  const struck = records.flatMap((one) => one.struck_lines);
+  insist(`${struck}` === `${report.struck.map(({ ref }) => ref)}`, "other struck lines");
+  const added = records.flatMap((one) => one.new_lines);
+  insist(added.length >= report.recorded, "fewer lines than those shown");
+  const steps = [...report.booked, ...report.set_aside].filter(({ what }) => what !== "undecided");
+  const shown = grouped([...steps, ...waitingIn(report)], ({ ref }) => ref.split("#")[0]);
+  for (const { line, amount, rest = amount } of added) {
+    const amounts = (shown.get(line) ?? []).map((one) => new Amount(one.amount));
+    insist(sumOf(amounts).equals(rest), `the line ${line}`);
   }
-  insist(count === shown.length, "other bookings than those shown");
+  for (const [id, state] of new Map(records.map((one) => [one.account_id, one.account_state]))) {
+    const stops = !new Amount(state.gap).equals("0 EUR") && state.gap !== state.skipped_gap;
+    const isShown = report.accounts.some(
+      ({ gap, stops_debits, bank = state.closing, day = state.closed }) =>
+        gap === state.gap &&
+        stops_debits === stops &&
+        bank === state.closing &&
+        day === state.closed,
+    );
+    insist(isShown, `the balance of ${id}`);
+  }
 }
 
-export const failureOf = (findings: Finding[]) =>
-  new UserError(findings.map(({ text }) => translateText(text)).join(" "));
+/** `prefix` names the event's contract in a shared account. `funder`: whose advance it is. */
+function isStep({ action, args }: Event<Args>, step: Step, prefix: string, funder = ""): boolean {
+  const { what, who = "", day } = step;
+  if (args.of_line !== undefined && args.of_line !== step.line) return false;
+  if (action === "bank_undo_aside") return what === "undone";
+  if (action === "bank_set_aside") {
+    return what === args.why && step.amount === args.amount && step.booked_as === args.booked_as;
+  }
+  if (!who.startsWith(prefix) || step.of !== args.of) return false;
+  if (action === "bank_undo") return what === "undone" && step.batch === batchOf(args);
+  if (day !== args.booked) return false;
+  if (action === "bank_returned") return what === "returned" && step.reason === args.return_code;
+  const sign = action === "bank_paid" || args.way === "out" ? "-" : "";
+  const name = action === "bank_own" ? `@${args.purpose}${funder && `:${funder}`}` : args.who;
+  return (
+    who === prefix + name && step.amount === sign + args.amount && step.batch === batchOf(args)
+  );
+}
 
-/** The entries that wait or were booked earlier change with every colleague's decision. */
-const essence: Essence<Report, Args> = ({ report, events }) => [report?.booked, events];
+/**
+ * Each step is one event, with two exceptions. A funder's advance has a second one after it. A
+ * booking in another contract than the line's has one before it, which tells the line's contract.
+ */
+function checkSteps(report: Report, events: Event<Args>[], isShared: boolean): void {
+  const booked = grouped(report.booked, ({ ref }) => ref);
+  const setAside = grouped(report.set_aside, ({ ref }) => ref);
+  for (const [index, event] of events.entries()) {
+    const { contract, action, args } = event;
+    const { ref = "" } = args;
+    const [before, next] = [events[index - 1], events[index + 1]];
+    if (action === "assign_advance") {
+      const follows = before?.action === "bank_own" && before.contract === contract;
+      insist(follows && before?.args.ref === ref, `the advance ${ref}`);
+    } else if (action === "bank_set_aside" && args.why?.endsWith("elsewhere")) {
+      const [step] = booked.get(ref) ?? [];
+      const precedes = next?.args.ref === ref && next.contract === args.booked_in;
+      const isSame = step?.amount === args.amount && step?.line === args.of_line;
+      insist(precedes && BOOKINGS.includes(next.action) && isSame, `the share ${ref}`);
+    } else {
+      const step = (ASIDES.includes(action) ? setAside : booked).get(ref)?.shift();
+      const prefix = isShared ? `${contract}/` : "";
+      const funder = next?.action === "assign_advance" ? next.args.paid_by : "";
+      insist(step !== undefined && isStep(event, step, prefix, funder), `the share ${ref}`);
+    }
+  }
+  const missing = [...booked.values(), ...setAside.values()].flat();
+  insist(missing.length === 0, "fewer bookings than those shown");
+}
 
-/** A preview, which stores nothing. Without statements, it matches the kept entries again. */
+/** Throws UserError unless the events do what the report shows, and nothing else. */
+export function checkEvents(report: Report, events: Event<object>[], isShared: boolean): void {
+  const having = (...actions: string[]) => events.filter(({ action }) => actions.includes(action));
+  const records = having("bank_record").map(({ args }) => args as RecordArgs);
+  checkRecords(report, records);
+  checkWithdrawals(report.rejections, having("bank_withdraw"), isShared);
+  checkSteps(report, having(...STEPS), isShared);
+}
+
+export const recordsLines = ({ events }: Unsigned) =>
+  events.some(({ action }) => action === "bank_record");
+
+/**
+ * The events of a request that is not atomic go on after a rejection. But if another import was
+ * first, it may have given a line's name to another payment, so nothing may follow the record.
+ */
+export function endingAtRecords<T>(request: Unsigned<T>): Unsigned<T>[] {
+  const end = request.events.findIndex(({ action }) => action === "bank_record") + 1;
+  if (request.atomic || end === 0 || end === request.events.length) return [request];
+  const id = hex(crypto.getRandomValues(new Uint8Array(REQUEST_ID_BYTES)));
+  return [
+    { ...request, events: request.events.slice(0, end) },
+    ...endingAtRecords({ ...request, id, events: request.events.slice(end) }),
+  ];
+}
+
+/** The lines that wait or were assigned earlier change with every colleague's decision. */
+const essence: Essence<Result, Args> = ({ report, events }) => [
+  report?.conflict ?? report?.booked,
+  events,
+];
+
+/** A preview, which stores nothing. `reading` says how to read the statements. */
 export async function runImport(
   { of, others, organiser }: Account,
-  options: Record<string, string> = {},
-  statements: File[] = [],
+  statements: File[],
+  reading: Options,
+  decided: Options,
 ): Promise<Booking> {
   const fees = of.booksOwn ? "@fees" : (organiser ?? "");
-  const run = (more: Record<string, string>) =>
-    runJob<Report, Args>(
+  const run = (more: Options) =>
+    runJob<Result, Args>(
       { name: "bank-import", actions: ACTIONS, of, others, as: visit(), essence },
       {
-        options: { ...options, ...more, fees: of.mayBook ? fees : "", with: others.join("\n") },
+        options: { ...reading, ...more, fees: of.mayBook ? fees : "", with: others.join("\n") },
         files: filesOf("statement", statements),
       },
     );
-  async function keep(): Promise<void> {
-    const { report, findings } = await run({});
-    if (!report) throw failureOf(findings);
+  async function keep(options: Options): Promise<void> {
+    const { report, findings } = await run(options);
+    if (!report || report.conflict) {
+      throw new UserError(findings.map(({ text }) => translateText(text)).join(" "));
+    }
     noteChange(); // no record on the ledger tells the screens
   }
-  const job = await run({ "no-keep": "true" });
-  const withdrawals = job.events.filter(({ action }) => action === "bank_withdraw");
-  const bookings = job.events.filter(({ action }) => action !== "bank_withdraw");
-  checkWithdrawals(job.report?.rejections ?? [], withdrawals, others.length > 0);
-  checkBookings(job.report?.booked ?? [], bookings, others.length > 0);
-  return { ...job, keep };
-}
-
-/** Whether a booking is of the payment: REF#s1 and REF#r1 are of REF, and REF#3s1 is of REF#3. */
-export function isOf(payment: string, booking = ""): boolean {
-  const rest = booking.startsWith(payment) ? booking.slice(payment.length) : undefined;
-  return rest !== undefined && (payment.includes("#") ? /^([a-z]|$)/ : /^(#|$)/).test(rest);
+  const job = await run({ ...decided, "no-keep": "true" });
+  const { report, events } = job;
+  if (report && !report.conflict) checkEvents(report, events, others.length > 0);
+  else insist(events.length === 0, "events without a report");
+  return {
+    ...job,
+    requests: job.requests.flatMap(endingAtRecords),
+    keep: () => keep(decided),
+    keepRecorded: () => keep({}),
+  };
 }

@@ -1,96 +1,70 @@
-/** What the manager decides about a bank entry: one that was not matched, or is booked wrongly. */
-import "./entries.css";
+/** What the manager decides about a line: one that waits, or is assigned wrongly. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { Iban } from "../directory/iban";
-import { Message, money, shortDay } from "../jobs/parts";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { money, shortDay } from "../jobs/parts";
+import type { Options } from "../jobs/questions";
 import { Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
-import { Facts } from "../shell/layout";
+import { Card, Facts } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
-import type { Account, Entry, Unmatched } from "./booking";
+import type { Account } from "./booking";
 import type { Way } from "./contract";
-import { PURPOSES, Who, WhoPicker } from "./who";
+import { Payer, Shares, Suggestion, Why } from "./lines";
+import type { Line } from "./report";
+import { PURPOSES, WhoPicker } from "./who";
 
-type Share = { who: string; amount: string };
+type Part = { who: string; amount: string };
 
-export interface Decision {
-  entry: Unmatched;
-  /** A party, a bill, a purpose, an order or a batch. */
-  to?: string;
-  shares?: Share[];
-  /** It is no duplicate. */
-  isDistinct?: boolean;
-  isLeftOut?: boolean;
+/** `option` is that of `bank import`. */
+export type Decision = { line: Line } & (
+  | { option: "assign"; to: string }
+  | { option: "split"; parts: Part[] }
+  | { option: "skip" | "undo" }
+);
+
+function valuesOf(decision: Decision): string[] {
+  const { ref } = decision.line;
+  if (decision.option === "assign") return [`${ref}=${decision.to}`];
+  if (decision.option !== "split") return [ref];
+  return decision.parts.map(({ who, amount }) => `${ref}=${who}:${amount}`);
 }
 
-export const isBooked = (entry: Entry): boolean => entry.who !== undefined;
-
-/** The entries of these decisions that waited, and are to be booked. */
-export const waitingIn = (decisions: Decision[]): Entry[] =>
-  decisions.flatMap(({ entry, isLeftOut }) => (entry.why && !isLeftOut ? entry : []));
-
-export function optionsOf(decisions: Decision[]): Record<string, string> {
-  const lines = (of: (decision: Decision, ref: string) => string[] | string | false | undefined) =>
-    decisions.flatMap((decision) => of(decision, decision.entry.ref) || []).join("\n");
-  return {
-    assign: lines(({ to }, ref) => to && `${ref}=${to}`),
-    split: lines(({ shares }, ref) => shares?.map(({ who, amount }) => `${ref}=${who}:${amount}`)),
-    skip: lines(({ entry, isLeftOut }, ref) => isLeftOut && !isBooked(entry) && ref),
-    undo: lines(({ entry, isLeftOut }, ref) => isLeftOut && isBooked(entry) && ref),
-    distinct: lines(({ isDistinct }, ref) => isDistinct && ref),
+export function optionsOf(decisions: Decision[], skipsGap: boolean): Options {
+  const values: Record<Decision["option"], string[]> = {
+    assign: [],
+    split: [],
+    undo: [],
+    skip: [],
   };
+  if (skipsGap) values.skip.push("gap");
+  for (const decision of decisions) values[decision.option].push(...valuesOf(decision));
+  return Object.fromEntries(Object.entries(values).map(([name, all]) => [name, all.join("\n")]));
 }
 
-export const likelyOf = ({ choices = [], likely = [] }: Unmatched): string[] => [
-  ...new Set([...choices, ...likely]),
-];
-
-export function Why({ entry: { cause, why = "" } }: { entry: Unmatched }) {
-  return (
-    <span class="bank-why">
-      <Message line={{ text: cause ?? why }} />
-    </span>
-  );
-}
-
-export function BookedFor({ account, entry }: { account: Account; entry: Entry }) {
-  const shares = entry.shares ?? [entry];
-  return (
-    <div>
-      {shares.map(({ ref, who = "", amount }) => (
-        <div key={ref}>
-          <Who account={account} who={who} /> {shares.length > 1 && money(amount)}
-        </div>
-      ))}
-    </div>
-  );
-}
-
-function EntryFacts({ account, entry }: { account: Account; entry: Unmatched }) {
+function LineFacts({ account, line }: { account: Account; line: Line }) {
   const items: [string, ComponentChildren][] = [
-    [t("community.day"), shortDay(entry.day)],
-    [t("community.amount"), money(entry.amount)],
-    [t("bank.entry.party"), entry.name && <bdi translate={false}>{entry.name}</bdi>],
-    ["IBAN", entry.iban && <Iban value={entry.iban} />],
-    [t("bank.entry.text"), entry.text && <bdi translate={false}>{entry.text}</bdi>],
-    [t("bank.entry.why"), entry.why && <Why entry={entry} />],
-    [t("bank.entry.booked_for"), isBooked(entry) && <BookedFor {...{ account, entry }} />],
+    [t("community.day"), shortDay(line.day)],
+    [t("community.amount"), money(line.amount)],
+    [t("bank.entry.party"), <Payer key="payer" line={line} />],
+    [t("bank.file"), line.file],
+    [t("bank.entry.why"), line.why && <Why {...{ account, line }} />],
+    [t("bank.entry.suggestion"), line.suggestion && <Suggestion {...{ account, line }} />],
+    [t("bank.entry.booked_for"), line.shares && <Shares {...{ account, line }} />],
   ];
   return <Facts items={items.filter(([, value]) => value)} />;
 }
 
-interface SharesProps {
+interface SplitProps {
   account: Account;
   likely: string[];
-  value: Share[];
-  onValue(shares: Share[]): void;
+  value: Part[];
+  onValue(shares: Part[]): void;
 }
 
-function Shares({ account, likely, value, onValue }: SharesProps) {
-  const edit = (index: number, change: Partial<Share>) =>
+function SplitFields({ account, likely, value, onValue }: SplitProps) {
+  const edit = (index: number, change: Partial<Part>) =>
     onValue(value.map((share, at) => (at === index ? { ...share, ...change } : share)));
   return (
     <>
@@ -120,7 +94,7 @@ function Shares({ account, likely, value, onValue }: SharesProps) {
 }
 
 /** Throws UserError. */
-export function typedShares(shares: Share[]): Share[] {
+export function typedShares(shares: Part[]): Part[] {
   const given = shares.filter(({ who, amount }) => who || amount);
   if (given.length === 0 || given.some(({ who, amount }) => !who || !amount)) {
     throw new UserError(t("community.split.incomplete"));
@@ -146,77 +120,79 @@ function BatchChoice(props: { account: Account; value: string; onValue(batch: st
   );
 }
 
-/** As [kind, text], the likeliest first. A kind that begins with "=" is what `to` gets. */
-function kindsOf({ of, organiser }: Account, entry: Unmatched): [string, string][] {
-  if (entry.duplicate_of) {
-    return [
-      ["", t("community.choose")],
-      ["out", t("community.decide.same")],
-      ["distinct", t("community.decide.distinct")],
-      ["split", t("community.decide.split")],
-    ];
-  }
-  const { return_of: returned, debit_of: debit } = entry;
+/** As [kind, text]. A kind that begins with "=" is whom the line is assigned to. */
+function kindsOf({ of, organiser }: Account): [string, string][] {
   const when = (is: unknown, ...kind: [string, string]) => (is ? [kind] : []);
   return [
-    // Whether it is that order is the question, so no answer is preset.
-    ...when(returned || debit, "", t("community.choose")),
-    ...when(returned, `=${returned}`, t("community.decide.return", { name: `${returned}` })),
-    ...when(debit, `=${debit}`, t("bank.entry.kind.debit", { name: `${debit}` })),
     ["who", t(of.isByParty ? "bank.entry.kind.person" : "bank.entry.kind.bill")],
     ["split", t("community.decide.split")],
     ...PURPOSES.flatMap((one) => when(of.booksOwn, `=@${one}`, t(`community.own.${one}`))),
     ...when(organiser && !of.booksOwn, `=${organiser}`, t("bank.entry.kind.own")),
+    ["order", t("bank.entry.kind.order")],
     ["batch", t("bank.entry.kind.batch")],
-    ["out", t(isBooked(entry) ? "community.decide.undo" : "community.decide.skip")],
+    ["skip", t("community.decide.skip")],
   ];
 }
 
+/** It replaces the lists, and with them the button that was pressed. */
 export function Decide(props: {
   account: Account;
-  entry: Unmatched;
-  run(decision: Decision): Promise<unknown> | undefined;
-  /** Further buttons. */
-  beside: ComponentChildren;
+  line: Line;
+  onDecision(decision: Decision): void;
+  onCancel(): void;
 }) {
-  const { account, entry } = props;
-  const kinds = kindsOf(account, entry);
-  const likely = likelyOf(entry);
-  const [kind, setKind] = useState(kinds[0]?.[0] ?? "");
-  const [who, setWho] = useState(likely.length === 1 ? `${likely[0]}` : "");
+  const { account, line } = props;
+  const { suggestion = "", likely = [] } = line;
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => box.current?.querySelector("select")?.focus(), []);
+  const [kind, setKind] = useState("who");
+  const [who, setWho] = useState(likely.includes(suggestion) ? suggestion : "");
+  const [order, setOrder] = useState(likely.includes(suggestion) ? "" : suggestion);
   const [batch, setBatch] = useState("");
-  const [shares, setShares] = useState([0, 1].map(() => ({ who: "", amount: "" })));
-  const isFinal = kind === "out" && !isBooked(entry); // it needs no signature
+  const [parts, setParts] = useState([0, 1].map(() => ({ who: "", amount: "" })));
   function decision(): Decision {
-    const isDistinct = Boolean(entry.duplicate_of);
-    if (kind === "out") return { entry, isLeftOut: true };
-    if (kind === "split") return { entry, isDistinct, shares: typedShares(shares) };
-    if (kind === "distinct") return { entry, isDistinct, to: who };
-    const to = { who, batch }[kind] ?? kind.slice(1);
+    if (kind === "skip") return { line, option: kind };
+    if (kind === "split") return { line, option: kind, parts: typedShares(parts) };
+    const to = { who, order: order.trim(), batch }[kind] ?? kind.slice(1);
     if (to === "") throw new UserError(t("bank.entry.incomplete"));
-    return { entry, to };
+    return { line, option: "assign", to };
   }
+  const cancel = (
+    <button type="button" onClick={props.onCancel}>
+      {t("bank.entry.later")}
+    </button>
+  );
+  const picking = { account, likely };
   return (
-    <div class="bank-decision">
-      <EntryFacts account={account} entry={entry} />
-      <Form
-        label={t(isFinal ? "bank.entry.leave_out" : "bank.entry.preview")}
-        run={async () => props.run(decision())}
-        beside={props.beside}
-      >
-        <Choice label={t("bank.entry.kind")} options={kinds} value={kind} onValue={setKind} />
-        {(kind === "who" || kind === "distinct") && (
-          <WhoPicker
-            {...{ account, likely }}
-            label={t("bank.entry.for")}
-            value={who}
-            onValue={setWho}
+    <Card title={t("bank.entry.title")}>
+      <div ref={box} class="bank-decision">
+        <LineFacts account={account} line={line} />
+        <Form
+          label={t("bank.entry.preview")}
+          run={async () => props.onDecision(decision())}
+          beside={cancel}
+        >
+          <Choice
+            label={t("bank.entry.kind")}
+            options={kindsOf(account)}
+            value={kind}
+            onValue={setKind}
           />
-        )}
-        {kind === "split" && <Shares {...{ account, likely }} value={shares} onValue={setShares} />}
-        {kind === "batch" && <BatchChoice account={account} value={batch} onValue={setBatch} />}
-        {isFinal && <p class="hint">{t("bank.entry.leave_out.hint")}</p>}
-      </Form>
-    </div>
+          {kind === "who" && (
+            <WhoPicker {...picking} label={t("bank.entry.for")} value={who} onValue={setWho} />
+          )}
+          {kind === "split" && <SplitFields {...picking} value={parts} onValue={setParts} />}
+          {kind === "order" && (
+            <Field
+              label={t("bank.entry.order")}
+              hint={t("bank.entry.order.hint")}
+              value={order}
+              onValue={setOrder}
+            />
+          )}
+          {kind === "batch" && <BatchChoice account={account} value={batch} onValue={setBatch} />}
+        </Form>
+      </div>
+    </Card>
   );
 }

@@ -1,67 +1,33 @@
 /**
- * #/bank/CONTRACT             totals, the entries that wait to be booked, and the files
+ * #/bank/CONTRACT             totals, rejected orders and the files
  *   /collect, /pay            previews and orders a file
- *   /statement                imports a statement
- *   /entry/REF                decides on an entry, or corrects its booking
- *   /bookings[/PARTY]         the bookings that can be corrected
+ *   /statement                reconciles: statements, balances, waiting and assigned lines
+ *   /bookings[/PARTY]         the same, beginning with the assigned lines
  *   /file/NAME                a file's orders
  *   /file/NAME/withdraw[/WHO] withdraws the file, or one order
  *   /file/NAME/book/WHO       books one transfer without a statement
  */
 import "./bank.css";
-import type { ComponentChildren } from "preact";
 import { BackLink } from "../shell/back";
 import { Card, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages } from "../shell/messages";
 import { t } from "../shell/words";
 import { type Bank, bankHref, banks } from "./contract";
-import { OneEntry, RecentBookings } from "./entries";
 import { BookingPage, FilePage } from "./file";
 import { usePeople } from "./list";
 import { OrderingPage } from "./orders";
 import { Overview } from "./overview";
-import { Statements } from "./statements";
+import { Reconciliation } from "./reconciliation";
 import { WithdrawalPage } from "./withdrawal";
 
-function WithList({ of, children }: { of: Bank; children: ComponentChildren }) {
-  const { hasList, field } = usePeople(of);
+function ReconciliationPage(props: Parameters<typeof Reconciliation>[0]) {
+  const { hasList, field } = usePeople(props.of);
   return (
-    <>
+    <Page title={t("bank.reconcile")} lead={props.of.title()}>
       {field}
-      {hasList && children}
-    </>
-  );
-}
-
-function StatementPage({ of }: { of: Bank }) {
-  return (
-    <Page title={t("bank.import")} lead={of.title()}>
-      <WithList of={of}>
-        <Statements of={of} />
-      </WithList>
-      <BackLink href={bankHref(of)} />
-    </Page>
-  );
-}
-
-function EntryPage({ of, reference }: { of: Bank; reference: string }) {
-  return (
-    <Page title={t("bank.entry.title")} lead={of.title()}>
-      <WithList of={of}>
-        <OneEntry {...{ of, reference }} />
-      </WithList>
-    </Page>
-  );
-}
-
-function BookingsPage({ of, party }: { of: Bank; party?: string }) {
-  return (
-    <Page title={t("bank.bookings")} lead={of.title()}>
-      <WithList of={of}>
-        <RecentBookings {...{ of, party }} />
-      </WithList>
-      <BackLink href={bankHref(of)} />
+      {hasList && <Reconciliation {...props} />}
+      <BackLink href={bankHref(props.of)} />
     </Page>
   );
 }
@@ -99,10 +65,9 @@ function screenOf(all: Bank[], [name, screen, ...rest]: string[]) {
   const way = of?.ways.find((one) => one === screen);
   if (of && screen === undefined) return <Overview of={of} />;
   if (of?.mayOrder && way) return <OrderingPage of={of} way={way} />;
-  if (of?.mayBook && screen === "statement") return <StatementPage of={of} />;
-  if (of?.mayBook && screen === "entry" && rest[0])
-    return <EntryPage of={of} reference={rest[0]} />;
-  if (of?.mayBook && screen === "bookings") return <BookingsPage of={of} party={rest[0]} />;
+  if (of && (screen === "statement" || screen === "bookings")) {
+    return <ReconciliationPage of={of} isCorrecting={screen === "bookings"} party={rest[0]} />;
+  }
   return (of && screen === "file" && fileScreenOf(of, rest)) || <Nowhere />;
 }
 

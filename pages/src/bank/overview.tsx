@@ -1,19 +1,21 @@
-/** A contract's totals and next action, the entries that wait to be booked, and its files. */
+/** A contract's totals and next action, its rejected orders, and its files. */
 import { money, NOTHING, shortDay } from "../jobs/parts";
 import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Figure, Page, Totals } from "../shell/layout";
-import { Loaded, useLive } from "../shell/load";
+import { Incomplete, Loaded, useLive } from "../shell/load";
 import { language, t } from "../shell/words";
+import { accountOf } from "./booking";
 import { type Bank, bankHref, type Way } from "./contract";
 import type { Proposal } from "./due";
-import { EntryFigures, WaitingEntries } from "./entries";
 import { ExcessOrders } from "./excess";
 import { FileList } from "./file-list";
 import { openSumOf } from "./files";
 import { usePeople } from "./list";
 import { NamedSaid } from "./payees";
+import { Unsettled } from "./rejections";
 import { type BankSteps, bankSteps } from "./tasks";
+import { entryFigures } from "./waiting";
 
 function DueFigure({ way, proposal }: { way: Way; proposal: Proposal | undefined }) {
   const { sum, orders: count, left = 0, left_sum, due = "" } = proposal ?? {};
@@ -47,6 +49,29 @@ function Ordered({ way, open }: BankSteps & { way: Way }) {
   );
 }
 
+export function EntryFigures({ of }: { of: Bank }) {
+  const load = useLive(() => entryFigures(of), [of.name]);
+  const figures = load.value;
+  const kinds = of.mayBook ? (["unbooked", "failed"] as const) : (["failed"] as const);
+  return (
+    <>
+      {kinds.map((kind) => (
+        <Figure
+          key={kind}
+          label={t(kind === "failed" ? "bank.failed.to_follow_up" : "bank.unbooked")}
+          value={figures?.[kind].sum ?? (load.state === "loading" ? "…" : NOTHING)}
+          note={
+            figures?.[kind].count
+              ? t("bank.entry.count", { count: figures[kind].count })
+              : undefined
+          }
+        />
+      ))}
+      <Incomplete load={load} />
+    </>
+  );
+}
+
 /** A statement comes first, so that nobody who has paid is debited. */
 function Actions({ of, steps }: { of: Bank; steps: BankSteps | undefined }) {
   const labelOf = (way: Way) => {
@@ -55,9 +80,8 @@ function Actions({ of, steps }: { of: Bank; steps: BankSteps | undefined }) {
   };
   const link = (screen: string, label: string) => ({ href: bankHref(of, screen), label });
   const links = [
-    ...(of.mayBook ? [link("statement", t("bank.import"))] : []),
+    ...(of.mayBook ? [link("statement", t("bank.reconcile"))] : []),
     ...(of.mayOrder ? of.ways.map((way) => link(way, labelOf(way))) : []),
-    ...(of.mayBook ? [link("bookings", t("bank.bookings"))] : []),
   ];
   const task = steps && [...steps.book, ...steps.collect, ...steps.pay][0];
   const next = links.filter(({ href }) => href === task?.href);
@@ -99,7 +123,7 @@ export function Overview({ of }: { of: Bank }) {
       )}
       <ExcessOrders of={of} />
       {field}
-      {hasList && <WaitingEntries of={of} />}
+      {hasList && <Unsettled account={accountOf(of, [])} />}
       <FileList of={of} />
     </Page>
   );

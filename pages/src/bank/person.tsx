@@ -1,7 +1,7 @@
 /** A person's unsettled rejections, at the top of her page. */
 import "./entries.css";
 import { rowsIn } from "../my/shapes";
-import { Incomplete, useLive, useLoad } from "../shell/load";
+import { Incomplete, useLive } from "../shell/load";
 import { type Office, officesWithBank } from "../view/offices";
 import { accountOf } from "./booking";
 import { type Bank, bankOf } from "./contract";
@@ -28,8 +28,7 @@ async function mayHaveFailedOrder(of: Bank, party: string): Promise<boolean> {
 
 function Failed({ of, party }: { of: Bank; party: string }) {
   const { hasList } = usePeople(of);
-  const load = useLoad(async () => hasList && accountOf(of, []), [hasList]);
-  return load.value ? <Unsettled account={load.value} party={party} /> : <Incomplete load={load} />;
+  return hasList && <Unsettled account={accountOf(of, [])} party={party} />;
 }
 
 export const FAILED_ORDERS = {

@@ -14,9 +14,10 @@ import { visit } from "../shell/visit";
 import { language, t, UserError, type Word } from "../shell/words";
 import { reasonOf } from "../values/return-reason";
 import { maySign } from "../view/offices";
-import type { Account, Rejection } from "./booking";
+import type { Account } from "./booking";
 import { type Bank, bankHref } from "./contract";
 import { Reason } from "./payees";
+import type { Rejection } from "./report";
 import { type Failure, listWaiting, waitingOf } from "./waiting";
 import { Who } from "./who";
 
@@ -99,6 +100,9 @@ function NextStep(props: { account: Account; failure: Failure; isHers: boolean }
       <Advice failure={failure} />
       {mayAct && needsEdit && isHers && (
         <span>{t("bank.failed.correct.here", { edit: t("details.edit") })}</span>
+      )}
+      {state === "open" && of.mayOrder && (
+        <ActionMenu>{link(bankHref(of, "statement"), "bank.withdraw")}</ActionMenu>
       )}
       {mayAct && (
         <ActionMenu about={knownName(holder, of.name)}>

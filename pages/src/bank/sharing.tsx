@@ -1,12 +1,13 @@
 /** The other contracts that use a contract's bank account: chosen once, then kept in this browser. */
 import { useState } from "preact/hooks";
-import { useLoad } from "../shell/load";
+import { Incomplete, useLoad } from "../shell/load";
 import { keep, recall } from "../shell/store";
 import { t } from "../shell/words";
+import { type Bank, banks } from "./contract";
 
 const keyOf = (contract: string) => `bank-account/${contract}`;
 
-export async function savedSharing(contract: string): Promise<string[]> {
+async function savedSharing(contract: string): Promise<string[]> {
   return (await recall<string[]>(keyOf(contract)).catch(() => [])) ?? [];
 }
 
@@ -22,12 +23,16 @@ export function useSharing(contract: string) {
 }
 
 interface Props {
-  offered: string[];
+  of: Bank;
   value: string[];
   onValue(contracts: string[]): void;
 }
 
-export function Sharing({ offered, value, onValue }: Props) {
+export function Sharing({ of, value, onValue }: Props) {
+  const load = useLoad(banks, []);
+  const offered = (load.value ?? [])
+    .filter(({ name, mayBook }) => mayBook && name !== of.name)
+    .map(({ name }) => name);
   const toggle = (name: string) =>
     onValue(value.includes(name) ? value.filter((one) => one !== name) : [...value, name]);
   return (
@@ -38,6 +43,7 @@ export function Sharing({ offered, value, onValue }: Props) {
           {t("community.shares_account", { name })}
         </label>
       ))}
+      <Incomplete load={load} />
     </>
   );
 }

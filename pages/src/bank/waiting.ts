@@ -1,4 +1,4 @@
-/** Unbooked entries and unsettled rejections, as `bank list-waiting` has them. */
+/** Waiting lines, gaps and unsettled rejections, as `bank list-waiting` has them. */
 import { Amount } from "concordat";
 import { runJob } from "../jobs/job";
 import { versioned } from "../shell/cache";
@@ -11,6 +11,7 @@ import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { type Bank, bankHref, type Way } from "./contract";
 import type { Obstacle } from "./payees";
+import type { Balance, Line } from "./report";
 
 /** An order that the bank has rejected or returned. */
 export interface Failure {
@@ -42,14 +43,14 @@ export interface Excess {
 }
 
 interface Waiting {
-  /** `contracts` shared the account in the import that kept it. */
-  entries: { amount: string; contracts: string[] }[];
+  accounts: Balance[];
+  entries: Line[];
   rejections: Failure[];
   excess_orders: Excess[];
 }
 
 const JOB = "bank-waiting";
-/** A colleague's import may keep entries without a record, so the next idle refresh asks again. */
+/** A colleague's import may store a rejection without a record, so the next idle refresh asks again. */
 const FRESH_MS = 30_000;
 
 /** Holds need the stored list. */
@@ -68,7 +69,7 @@ export async function listWaiting(of: Bank, withHolds = false): Promise<Waiting>
  * Screens refresh several times after each request, but only a record or an import changes this.
  */
 export async function waitingOf(of: Bank): Promise<Waiting> {
-  const nothing = { entries: [], rejections: [], excess_orders: [] };
+  const nothing = { accounts: [], entries: [], rejections: [], excess_orders: [] };
   if (!site().desk.includes(JOB)) return nothing;
   const key = ["bank waiting", of.name, `${await ledgerSize()}`, runCount("bank-import")];
   const read = () =>
@@ -98,14 +99,26 @@ export function figuresOf({ entries, rejections, excess_orders: excess }: Waitin
 export const entryFigures = (of: Bank) => waitingOf(of).then(figuresOf);
 
 export async function entryTasks(of: Bank): Promise<Task[]> {
-  const figures = await entryFigures(of);
-  return (["excess", "unbooked", "failed"] as const)
+  const waiting = await waitingOf(of);
+  const figures = figuresOf(waiting);
+  const reconciling = bankHref(of, "statement");
+  const gaps = waiting.accounts
+    .filter(({ stops_debits }) => stops_debits && of.mayBook)
+    .map(({ account, gap }) => ({
+      href: reconciling,
+      title: t("bank.task.gap"),
+      subject: of.title(),
+      row: account,
+      amount: format.amount(new Amount(gap)),
+    }));
+  const others = (["excess", "unbooked", "failed"] as const)
     .filter((kind) => figures[kind].count > 0)
     .map((kind) => ({
-      href: bankHref(of),
+      href: kind === "unbooked" ? reconciling : bankHref(of),
       title: t(`bank.task.${kind}`, { count: figures[kind].count }),
       subject: of.title(),
       row: of.name,
       amount: figures[kind].sum,
     }));
+  return [...gaps, ...others];
 }

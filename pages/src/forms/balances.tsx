@@ -11,6 +11,7 @@ import type { Told } from "./told";
 /** The events of local.rules that take money from somebody who does not sign them. */
 const CORRECTIONS = [
   "bank_returned",
+  "bank_undo",
   "correct_payment",
   "correct_gift",
   "correct_grant",

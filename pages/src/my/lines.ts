@@ -55,12 +55,16 @@ export async function linesOfOne(account: Account, most: number, range: Statemen
   return lines;
 }
 
-/** The record's changes of a table, each ["put" or "del", contract, table, keys, fields]. */
-async function effectsOn(table: string, { account, position }: Line): Promise<Json[][]> {
+async function recordOf({ account, position }: Line) {
   const accounts = [[nameOf(account.schema), account.family, ...account.keys] as const];
   const range = { accounts, fromPosition: position, follow: false };
   const [entry] = await gather(visit().ledger.watch(range), 1);
-  const effects = (entry?.position === position ? entry.effects : []) as Json[][];
+  return entry?.position === position ? entry : undefined;
+}
+
+/** The record's changes of a table, each ["put" or "del", contract, table, keys, fields]. */
+async function effectsOn(table: string, line: Line): Promise<Json[][]> {
+  const effects = ((await recordOf(line))?.effects ?? []) as Json[][];
   return effects.filter(([, , name]) => name === table);
 }
 
@@ -120,7 +124,7 @@ async function adjustmentTitle(line: Line): Promise<Line["title"]> {
     t(word, { kind: choiceOf(contract, "kind", kind), reason: adjustmentReason(reason) });
 }
 
-/** The bank's reason is on the entry that it has returned. A correction has none. */
+/** The bank's reason is on the entry that it has returned. */
 async function returnTitle(line: Line): Promise<Line["title"]> {
   const entries = (await effectsOn("bank_entry", line)).map(([, , , , fields]) => fields);
   const code = (entries as { return_code?: string }[]).find((one) => one?.return_code)?.return_code;
@@ -128,8 +132,15 @@ async function returnTitle(line: Line): Promise<Line["title"]> {
   return () => t("my.why.debit_returned", { reason: returnReason(code) });
 }
 
-function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["title"]> {
+/** An undo may post by the same clause as a return. */
+async function isUndo(line: Line, event: SchemaEvent | undefined): Promise<boolean> {
+  const action = event?.name === "bank_returned" ? (await recordOf(line))?.action : event?.name;
+  return action === "bank_undo";
+}
+
+async function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["title"]> {
   const { schema } = line.account;
+  if (await isUndo(line, event)) return () => t("my.why.bank_undo");
   if (isCommunity(schema)) {
     if (event?.name === "adjust") return adjustmentTitle(line);
     if (event?.name === "close_sale") return saleTitle(line);

@@ -40,6 +40,8 @@ const BANK_NEEDS: Needs = {
   events: ["bank_order.amounts", "bank_withdraw.return_code", "bank_returned.return_code"],
   ifTable: "bank_entry",
 };
+/** Orders and bookings by hand also work without these. */
+const IMPORT_NEEDS: Needs = { events: ["bank_record", "bank_undo"] };
 
 /** Legal holds and revocations cannot wait for a vote. By template. */
 const ALWAYS_OPEN: Record<string, string[]> = {
@@ -97,7 +99,9 @@ export async function upgradeFor({
   if ((await ledgerLevel()) < CURRENT_LEVEL) return { command: "concordat upgrade raise" };
   const [template, own] = Object.entries(NEEDS).find(([kind]) => isKindOf(kind, contract)) ?? [];
   const needsBank = event?.startsWith("bank_") && isKindOf("bank", contract);
-  const needs = [...(own ? [own] : []), ...(needsBank ? [BANK_NEEDS] : [])];
+  const needs = [own, needsBank && BANK_NEEDS, event === "bank_record" && IMPORT_NEEDS].filter(
+    (one) => typeof one === "object",
+  );
   if (needs.length === 0) return undefined;
   const versions = await governingVersions(contract);
   if (versions.every((schema) => needs.every((one) => fits(schema, one)))) return undefined;

@@ -1,7 +1,6 @@
-// The totals and days of bank files, waiting entries, and the check of the bookings that are signed.
+// The totals and days of bank files, and of waiting entries.
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
-import { checkBookings } from "pages/bank/booking";
 import { typedShares } from "pages/bank/decisions";
 import { exportOf } from "pages/bank/export";
 import { FilePage } from "pages/bank/file";
@@ -65,19 +64,6 @@ test("waiting entries do not cancel, and what is ordered again does not wait", (
     failed: { count: 1, sum: "€7.00" },
     excess: { count: 1, sum: "€0.75" },
   });
-});
-
-test("a booking is signed only with the amount and direction that are shown", () => {
-  function check(shown, action, more) {
-    const args = { ref: "R", booked: "2026-05-04", who: "ann", amount: "12.50 EUR", ...more };
-    checkBookings([{ ref: "R", day: "2026-05-04", who: "ann", amount: `${shown} EUR` }], [{ action, args }], false);
-  }
-  assert.doesNotThrow(() => check("12.50", "bank_received"));
-  assert.doesNotThrow(() => check("-12.50", "bank_paid"));
-  assert.doesNotThrow(() => check("-12.50", "bank_other", { way: "out" }));
-  assert.throws(() => check("12.51", "bank_received"), UserError);
-  assert.throws(() => check("-12.50", "bank_received"), UserError);
-  assert.throws(() => check("12.50", "bank_paid"), UserError);
 });
 
 test("the shares of a split entry are read in cents, and half a row is refused", () => {

@@ -1,7 +1,7 @@
 // A screen whose job fails says so. It neither keeps waiting nor takes the failure for an answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { EntryFigures } from "pages/bank/entries";
+import { EntryFigures } from "pages/bank/overview";
 import { WithdrawalPage } from "pages/bank/withdrawal";
 import { MissingList } from "pages/jobs/parts";
 import { loadSite } from "pages/shell/site";

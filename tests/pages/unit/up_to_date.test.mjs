@@ -65,6 +65,13 @@ test("an old bank module keeps only the bank's events from being signed", async 
   assert.match(await commandFor(contract, "bank_order"), /upgrades local/);
 });
 
+test("a contract of release 0.6 takes orders, but no statement", async () => {
+  const contract = await ledgerWith([["released/0.6/local.rules", 0]]);
+  assert.equal(await commandFor(contract, "bank_order"), undefined);
+  assert.match(await commandFor(contract, "bank_record"), /upgrades local/);
+  assert.equal(await commandFor(await ledgerWith([["local.rules", 0]]), "bank_record"), undefined);
+});
+
 test("below the current level, only votes, holds and revocations are signed", async () => {
   const mandates = await ledgerWith([["released/0.4/mandates.rules", 0]], 4);
   assert.equal(await commandFor(mandates, "attest"), "concordat upgrade raise");
