@@ -241,7 +241,7 @@ async function takeOut(stage, page) {
   await row(page, /Ben Maier.*-€14\.40.*booking reversed/);
   await confirmBookings(page);
   await page.go(`#/person/${BEN}`);
-  await row(page, /Booking error corrected.*-€14\.40/);
+  await row(page, /Returned or reversed.*-€14\.40/);
   await page.go(`#/community/${CONTRACT}/members`);
   await row(page, /Ben Maier.*owes €14\.40/);
   assert.equal(await balanceOf(stage, BEN), "-14.40 EUR");

@@ -5,7 +5,6 @@ import type { Options } from "../jobs/questions";
 import { isCommunity } from "../my/shapes";
 import { type Event, insist, type Unsigned } from "../outbox/requests";
 import { noteChange } from "../shell/cache";
-import { hex } from "../shell/hex";
 import { translateText } from "../shell/messages";
 import { visit } from "../shell/visit";
 import { UserError } from "../shell/words";
@@ -53,7 +52,6 @@ const ASIDES = ["bank_set_aside", "bank_undo_aside"];
 const BOOKINGS = ["bank_received", "bank_paid", "bank_own", "bank_returned", "bank_undo"];
 const STEPS = [...BOOKINGS, ...ASIDES, "assign_advance"];
 const ACTIONS = [...STEPS, "bank_record", "bank_withdraw"];
-const REQUEST_ID_BYTES = 16;
 
 export function accountOf(of: Bank, others: string[]): Account {
   const admit = isCommunity(of.schema)
@@ -161,22 +159,9 @@ export function checkEvents(report: Report, events: Event<object>[], isShared: b
   checkSteps(report, having(...STEPS), isShared);
 }
 
+/** If another import was first, a new line's name may stand for another payment. */
 export const recordsLines = ({ events }: Unsigned) =>
   events.some(({ action }) => action === "bank_record");
-
-/**
- * The events of a request that is not atomic go on after a rejection. But if another import was
- * first, it may have given a line's name to another payment, so nothing may follow the record.
- */
-export function endingAtRecords<T>(request: Unsigned<T>): Unsigned<T>[] {
-  const end = request.events.findIndex(({ action }) => action === "bank_record") + 1;
-  if (request.atomic || end === 0 || end === request.events.length) return [request];
-  const id = hex(crypto.getRandomValues(new Uint8Array(REQUEST_ID_BYTES)));
-  return [
-    { ...request, events: request.events.slice(0, end) },
-    ...endingAtRecords({ ...request, id, events: request.events.slice(end) }),
-  ];
-}
 
 /** The lines that wait or were assigned earlier change with every colleague's decision. */
 const essence: Essence<Result, Args> = ({ report, events }) => [
@@ -211,10 +196,5 @@ export async function runImport(
   const { report, events } = job;
   if (report && !report.conflict) checkEvents(report, events, others.length > 0);
   else insist(events.length === 0, "events without a report");
-  return {
-    ...job,
-    requests: job.requests.flatMap(endingAtRecords),
-    keep: () => keep(decided),
-    keepRecorded: () => keep({}),
-  };
+  return { ...job, keep: () => keep(decided), keepRecorded: () => keep({}) };
 }

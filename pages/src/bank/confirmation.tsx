@@ -19,6 +19,8 @@ interface Props extends Shown<Booking> {
   decisions: Decision[];
   hasFiles: boolean;
   skipsGap: boolean;
+  replaceFrom: string;
+  onKeepGap(): void;
   /** `position` is that of the last record, if there is one. */
   onSaved(position?: bigint): void;
 }
@@ -83,7 +85,7 @@ function Counts({ report }: { report: Report }) {
 
 export function Confirmation(props: Props) {
   const { account, job, report, decisions, hasFiles, skipsGap } = props;
-  const isDecided = decisions.length > 0 || skipsGap;
+  const isDecided = decisions.length > 0 || skipsGap || props.replaceFrom !== "";
   const isSigned = job.requests.length > 0;
   if (!isSigned && !hasFiles && !isDecided) return null;
   const undone = report.booked.filter(({ what }) => what === "undone");
@@ -99,7 +101,14 @@ export function Confirmation(props: Props) {
         </Notice>
       )}
       <Counts report={report} />
-      {skipsGap && <p>{t("bank.gap.skipping")}</p>}
+      {skipsGap && (
+        <p>
+          {t("bank.gap.skipping")}{" "}
+          <button type="button" onClick={props.onKeepGap}>
+            {t("bank.entry.drop")}
+          </button>
+        </p>
+      )}
       <Rejections account={account} rows={report.rejections} />
       <Steps {...{ account, title }} name="steps" rows={[...report.booked, ...report.set_aside]} />
       {report.struck.length > 0 && <h3>{struck}</h3>}

@@ -100,7 +100,12 @@ function Work(props: WorkProps) {
           onSkipGap={() => choose({ skipsGap: true })}
         />
         <Remarks of={account.of} report={report} />
-        <Confirmation {...shown} {...{ account, report, decisions, hasFiles, skipsGap, onSaved }} />
+        <Confirmation
+          {...shown}
+          {...chosen}
+          {...{ account, report, hasFiles, onSaved }}
+          onKeepGap={() => choose({ skipsGap: false })}
+        />
         {!shown.isDone && (
           <>
             {isCorrecting && assigned}

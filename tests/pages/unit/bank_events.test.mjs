@@ -1,7 +1,7 @@
 // The reconciliation screen signs only the events that its report shows.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkEvents, endingAtRecords } from "pages/bank/booking";
+import { checkEvents } from "pages/bank/booking";
 import { optionsOf } from "pages/bank/decisions";
 import { paymentsOf } from "pages/bank/lines";
 import { UserError } from "pages/shell/words";
@@ -84,14 +84,6 @@ test("a record has the lines and balances that are shown, and accepts no gap uns
     { account_state: { ...state, gap: "0.00 EUR" } },
     { account_state: { ...state, skipped_gap: "5.00 EUR" } },
   ]);
-});
-
-test("what follows a record is a request of its own, unless both stand and fall together", () => {
-  const events = ["bank_undo", "bank_record", "bank_record", "bank_received"].map((action) => event(action, {}));
-  const parts = endingAtRecords({ id: "first", atomic: false, events });
-  assert.deepEqual(parts.map((part) => part.events), [events.slice(0, 2), [events[2]], [events[3]]]);
-  assert.equal(new Set(parts.map(({ id }) => id)).size, 3);
-  assert.equal(endingAtRecords({ id: "first", atomic: true, events }).length, 1);
 });
 
 test("decisions and an accepted gap become the job's options", () => {
