@@ -309,7 +309,7 @@ async function book(stage, page) {
     "-",
   ];
   await page.upload("community.statement", stage.scratch("Auszug.sta", mt940.join("\r\n")));
-  await page.sees("bank.conflict.other_format", { file: "Auszug.sta" });
+  await page.sees("bank.statement.there", { number: 1 });
   await expect(page.control("community.book")).toHaveCount(0);
   await german(stage, page);
   await page.go(`#/community/${CONTRACT}/month`);
