@@ -303,7 +303,7 @@ async function correct(stage, page, manager, data) {
   const restore = await reword(page, "import-readings", { keepFormats: true });
   await page.upload("community.files", file);
   await page.sees("community.mapping.saved");
-  await expect(page.locator(".community-lines")).toContainText(`c999 n’est pas dans ${PAGE}`);
+  await expect(page.locator(".community-lines").first()).toContainText(`c999 n’est pas dans ${PAGE}`);
   await restore();
   await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
   await expect(page.field("community.ask.unit")).toHaveCount(0);

@@ -171,6 +171,13 @@ async function refund(stage, shop, customer) {
   stage.ok("a sale that is refunded is no longer shown as paid");
 }
 
+/** A correction that states a refund names the payee's last payment to the payer. */
+async function lastSeen(stage, { payer, payee }) {
+  const ledger = await stage.ledger(payee);
+  const payments = await Array.fromAsync(ledger.rows(CONTRACT, "payment", [payee, payer]));
+  return { last_seen: payments.at(-1)?.no ?? 0 };
+}
+
 /** Of the sale of 12.50, the shop has refunded 10. The board finds that only 1.00 was due. */
 async function correctedSale(stage, shop) {
   const { customer, shop: seller } = stage.story.roles;
@@ -179,7 +186,7 @@ async function correctedSale(stage, shop) {
   await dayTotal(shop, "67,50");
   await stage.run(
     ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
-    ...Object.entries({ ...args, ...amounts }).map(([name, value]) => `--arg=${name}=${value}`),
+    ...Object.entries({ ...args, ...amounts, ...(await lastSeen(stage, args)) }).map(([name, value]) => `--arg=${name}=${value}`),
   );
   await shop.sees("till.correction");
   await dayTotal(shop, "66,00");
@@ -196,7 +203,7 @@ async function correctedSale(stage, shop) {
     ...Object.entries(again).map(([name, value]) => `--arg=${name}=${value}`),
   );
   await dayTotal(shop, "67,00");
-  const ofRefund = { ...again, no: 2, coins: "10.00 GAL", due: "8.00 GAL", refunded: "0 GAL" };
+  const ofRefund = { ...again, no: 2, coins: "10.00 GAL", due: "8.00 GAL", refunded: "0 GAL", ...(await lastSeen(stage, again)) };
   await stage.run(
     ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
     ...Object.entries(ofRefund).map(([name, value]) => `--arg=${name}=${value}`),
@@ -224,6 +231,7 @@ async function exchangeWithDebt(stage, shop, customer) {
   await payShop(shop, "Épicerie Benali", wallet.replace(/[^\d,]/g, ""));
   const parties = { payer: payer.party, payee: payee.party };
   const args = { ...parties, no: 2, coins: "4.00 GAL", due: "1.00 GAL", refunded: "0 GAL", reason: "Typing error" };
+  Object.assign(args, await lastSeen(stage, parties));
   await stage.run(
     ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
     ...Object.entries(args).map(([name, value]) => `--arg=${name}=${value}`),
