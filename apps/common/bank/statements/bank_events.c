@@ -97,7 +97,7 @@ static json_t *aside_arguments(struct bank_tables *b, const struct match_step *s
                      "why", why, "booked_as", step->booked_as);
 }
 
-/* The contract that holds the line learns of a booking in another one. Returns whether it is one. */
+/* The contract that holds the line learns of a booking in another one. Returns true for that. */
 static bool add_step(struct sending *s, struct match_step *step)
 {
     const struct bank_line *line = step->item->line;
@@ -219,13 +219,14 @@ static void add_line(struct recording *r, const struct bank_line *line)
         json_array_append_new(r->struck, json_string(line->name));
         return;
     }
+    /* The contract takes a line from before its floor only with its rest. */
+    const bool states_rest = line->first_rest != line->cents || line->day < r->account->floor;
     json_array_append_new(
-        r->added,
-        json_pack("{s:s,s:s,s:s,s:s,s:s*,s:o*}", "line", line->name, "day",
-                  bank_tables_day(b, line->day), "amount", bank_tables_amount(b, line->cents),
-                  "digest", line->digest, "rest",
-                  line->first_rest == line->cents ? NULL : bank_tables_amount(b, line->first_rest),
-                  "mixed", line->is_mixed ? json_true() : NULL));
+        r->added, json_pack("{s:s,s:s,s:s,s:s,s:s*,s:o*}", "line", line->name, "day",
+                            bank_tables_day(b, line->day), "amount",
+                            bank_tables_amount(b, line->cents), "digest", line->digest, "rest",
+                            states_rest ? bank_tables_amount(b, line->first_rest) : NULL, "mixed",
+                            line->is_mixed ? json_true() : NULL));
 }
 
 /* If a line that release 0.6 has skipped were recorded alone, the next import could book it. */
