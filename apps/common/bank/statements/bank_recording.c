@@ -121,16 +121,12 @@ static err read_used_names(struct bank_account *a, int32_t since)
 
 /* ---- recording ---- */
 
-/* Banks give what arrives in the evening or on a holiday the date of the next business day. */
-static int32_t last_plausible_day(void)
-{
-    return sepa_business_day(bank_today() + 1);
-}
-
+/* Banks give what arrives in the evening or on a holiday the date of the next business day. A later
+ * row of a table may be a forecast, whereas camt and MT940 state what is booked. */
 static err check_not_future(struct bank_account *a)
 {
     struct bank_tables *b = a->tables;
-    const int32_t plausible = last_plausible_day();
+    const int32_t plausible = sepa_business_day(bank_today() + 1);
     for (size_t i = 0; i < a->camt->statement_count; i++) {
         const struct camt_statement *s = &a->camt->statements[i];
         if (s->format == CAMT_TABLE && s->count > 0 && s->closing_day > plausible) {
@@ -141,20 +137,6 @@ static err check_not_future(struct bank_account *a)
         }
     }
     return err_ok();
-}
-
-static void warn_of_future_lines(struct bank_account *a)
-{
-    const struct line_list future =
-        lines_between(a->own->lines, last_plausible_day() + 1, CIVIL_DAY_MAX);
-    for (size_t i = future.count; i-- > 0;) {
-        if (future.at[i]->is_new) {
-            report_warning("entries are dated in the future, up to %s; check that the file is a "
-                           "statement and not a forecast",
-                           bank_tables_day(a->tables, future.at[i]->day));
-            return;
-        }
-    }
 }
 
 static void settle_gap(const struct bank_recording *r, struct line_account *account, bool is_own)
@@ -184,7 +166,6 @@ err bank_recording_run(struct bank_recording *r, struct bank_kept *kept, struct 
             return err_ok();
         }
     }
-    warn_of_future_lines(a);
     downloads_add_details(a->camt, a->own, &a->tables->arena, &r->unstated);
     for (size_t i = 0; i < l->account_count; i++) {
         settle_gap(r, l->accounts[i], l->accounts[i] == a->own);

@@ -334,8 +334,7 @@ def closed_account(c: Office) -> None:
     bank = play_bank.Bank(ACCOUNT)
     [debit] = (p for p in bank.take(c.debits["file"]) if p.iban == play_bank.iban("FR", 4))
     bank.give_back(debit, DUE + datetime.timedelta(7), "AC04")
-    said = c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt"))).stderr
-    check("dated in the future" in said, "entries of days to come are booked with a warning")
+    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
     c.run("letter", "write", "statement", c.contract, "--member", c.member, "--lang=en", "--pdf",
           c.home / "returned.pdf")
     check(f"returned our direct debit of €{debit.cents / 100:,.2f}"
