@@ -26,7 +26,8 @@ err bank_doubts_add_lost(struct bank_export *x, const char *batch) ERR_MUST_USE;
 /* Whether this order records her lost batch again, because it has the same due date. */
 bool bank_doubts_restores(const struct bank_export *x, const char *who, bool collects);
 
-/* If waiting or missing receipts may repay the debt, notes that the set-off waits and returns true. */
+/* If waiting or missing receipts may repay the debt, notes that the set-off waits and returns
+ * true. */
 bool bank_doubts_defer_set_off(struct bank_export *x, const char *who, int64_t cents);
 
 struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct match_order *order,

@@ -53,7 +53,7 @@ struct returned {
     struct returned *next;
 };
 
-/* If the bank executes a withdrawn order, that is booked as her own payment, which may come back. */
+/* If the bank executes a withdrawn order, it is booked as her own payment, which may come back. */
 static void find_own_payments(struct bank_tables *b, struct map *returned_by_ref)
 {
     SCOPED(map) alike = {0};

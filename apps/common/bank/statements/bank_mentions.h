@@ -17,8 +17,8 @@ void bank_mentions_init(struct bank_mentions *ret, const struct match *m, const 
 
 err bank_mentions_add_batches(struct bank_mentions *mentions, struct bank_tables *b) ERR_MUST_USE;
 
-/* Early enough for the lines' days, for every batch that they or the reports name, and for any order
- * if a return names none. Without lines, the last batch stands for their days. */
+/* Early enough for the lines' days, for every batch that they or the reports name, and for any
+ * order if a return names none. Without lines, the last batch stands for their days. */
 int32_t bank_mentions_window_start(const struct bank_mentions *mentions);
 
 /* About the credits that are neither an order nor its return. */

@@ -21,7 +21,8 @@ err bank_waiting_read(struct bank_waiting *w, struct bank_tables *b) ERR_MUST_US
  * file?}. `named` has the parties and bills that the line's keys name. */
 json_t *bank_waiting_list(const struct bank_waiting *w, struct bank_tables *b);
 
-/* What the directory stores of a waiting item: a new {ref, cents, why, suggestion?, likely, named}. */
+/* What the directory stores of a waiting item: a new
+ * {ref, cents, why, suggestion?, likely, named}. */
 json_t *bank_waiting_part(const struct match_item *item);
 
 /* A new element of that array. */

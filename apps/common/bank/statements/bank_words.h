@@ -1,4 +1,4 @@
-/* What a person has decided about lines: the options --assign, --split, --skip, --undo and --fees. */
+/* What a person has decided about lines: --assign, --split, --skip, --undo and --fees. */
 #ifndef APPS_COMMON_BANK_STATEMENTS_BANK_WORDS_H
 #define APPS_COMMON_BANK_STATEMENTS_BANK_WORDS_H
 

@@ -156,14 +156,15 @@ class Commands(Desk):
 
     def is_confirmable(self, team: Team, event: str, arguments: Row) -> bool:
         [shown] = self.nodes.role(team.officers[1]).lines("care", "confirm", CARE, "--dry-run",
-                                                          f"--claim={arguments['id']}")
+                                                          f"--claim={arguments['id']}",
+                                                          codes=(0, 1))
         return bool(shown["entries"]) or super().is_confirmable(team, event, arguments)
 
     def confirm(self, team: Team) -> dict[str, int]:
         role = self.nodes.role(team.officers[1])
-        [shown] = role.lines("care", "confirm", CARE, "--dry-run")
+        [shown] = role.lines("care", "confirm", CARE, "--dry-run", codes=(0, 1))
         role.run("care", "confirm", CARE, *(f"--{name}={shown[name]}"
-                                            for name in ("total", "checksum")))
+                                            for name in ("total", "checksum")), codes=(0, 1))
         return {entry["id"]: cents_of(entry["difference"]) for entry in shown["entries"]}
 
     def recalculate(self, team: Team, clients: list[Client]) -> dict[str, Listed]:
