@@ -21,6 +21,7 @@ struct reader {
     bool own_account;  /* statements of other accounts are skipped */
     bool in_statement; /* between the opening and the closing balance */
     bool in_entry;     /* `entry` and `payment` are not added yet */
+    bool has_booking_days; /* the entries have more than their value dates */
     bool stopped;
     struct camt_statement statement;
     struct camt_entry entry;
@@ -270,6 +271,7 @@ static bool parse_entry(struct reader *r)
     char second_line[2 * SEPA_ID_SIZE];
     *p = (struct camt_payment){.untyped = true};
     const bool has_booking_day = count_digits(at) == 10;
+    r->has_booking_days = has_booking_day;
     r->entry = (struct camt_entry){0};
     if (!parse_day(&at, &r->entry.day) ||
         (has_booking_day && !parse_booking_day(&at, &r->entry.day))) {
@@ -336,6 +338,22 @@ static bool tag_is(const struct reader *r, const char *tag)
     return strncmp(r->tag, tag, 2) == 0;
 }
 
+/* A return may have the value date of its debit, weeks ago. A daily statement shows when the bank
+ * has booked it, and would otherwise seem to lack all the lines of those weeks. */
+static void date_by_statement(const struct reader *r)
+{
+    const struct camt_statement *s = &r->statement;
+    if (r->has_booking_days || s->closing_day > sepa_business_day(s->opening_day + 1)) {
+        return;
+    }
+    for (size_t i = s->first; i < r->camt->entry_count; i++) {
+        struct camt_entry *entry = &r->camt->entries[i];
+        if (entry->day < s->opening_day || entry->day > s->closing_day) {
+            entry->day = s->closing_day;
+        }
+    }
+}
+
 static bool parse_own_field(struct reader *r)
 {
     struct camt_statement *s = &r->statement;
@@ -350,6 +368,7 @@ static bool parse_own_field(struct reader *r)
         if (!parse_balance(r, &s->closing, &s->closing_day)) {
             return false;
         }
+        date_by_statement(r);
         if (!statement_add(r->camt, *s)) {
             r->stopped = true;
         }

@@ -43,6 +43,15 @@ static void equal_rows_are_counted(void **state)
     assert_import(CSV(ROW("03", "5", "c01")), "");
 }
 
+static void a_daily_statement_may_have_earlier_and_later_value_dates(void **state)
+{
+    assert_recorded(SWIFT(3, 4, 0, "4 5 REF00001 c01"), 1);
+    assert_recorded(SWIFT(4, 5, 5, "5 5 REF00002 c02"), 1);
+    assert_recorded(SWIFT(5, 6, 10, "3 7 REF00003 c01", "10 1 REF00004 c02"), 2);
+    assert_recorded(SWIFT(6, 7, 18, "7 2 REF00005 c02"), 1);
+    assert_totals(1200, 800);
+}
+
 static void overlapping_files_may_come_in_any_order(void **state)
 {
     const char *const files[] = {CAMT(2, 4, 0, "2 5 - " BY("c01"), "4 5 - " BY("c02")),
@@ -480,6 +489,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(equal_rows_are_counted, begin),
+        cmocka_unit_test_setup(a_daily_statement_may_have_earlier_and_later_value_dates, begin),
         cmocka_unit_test_setup(overlapping_files_may_come_in_any_order, begin),
         cmocka_unit_test_setup(rewritten_texts_and_references_are_known, begin),
         cmocka_unit_test_setup(a_rewritten_text_may_identify_a_waiting_line, begin),
