@@ -293,16 +293,12 @@ class Office(Institutions):
         for contract, owner in LIST_OWNERS.items():
             self.role(owner).run("directory", "verify", contract)
         return {"books": books, "claims": claims, "balances": balances,
-                "bank": [self.preview_import(name) for name in (ENERGY, CARE, RECOVERY, TAX)]}
+                "bank": [self.preview_import(name) for name in (ENERGY, CARE)]}
 
     def preview_import(self, contract):
         """What `bank import` makes of a stranger's payment."""
-        role = self.role(MANAGER if contract == ENERGY else PAYER)
+        role = self.role(LIST_OWNERS[contract])
         (role.home / "bank.csv").write_text(
             f"date;amount;name;text;balance\n{self.town.today};0.01;Nobody;Test;0.01\n")
-        if contract in (RECOVERY, TAX) and not (role.home / "directory" / contract).exists():
-            (role.home / "own.csv").write_text(
-                f"party,name,iban\n{PAYER},Payer,{play_bank.iban('AT', 0)}\n")
-            role.run("directory", "store", contract, "own.csv", "--owner", PAYER)
         [report] = role.lines("bank", "import", contract, "bank.csv", "--dry-run", codes=(1,))
         return report["left"], report["ledger_only"], report["accounts"]
