@@ -60,7 +60,7 @@ struct match_item {
     const char *why;
     const char *suggestion;               /* for --assign, or NULL */
     const char *likely[MATCH_LIKELY_MAX]; /* see match_likely.h; the unused ones are NULL */
-    const char **named; /* the parties and bills that its keys name, without a contract */
+    const char **named; /* all parties and bills whose it may be, without a contract */
     size_t named_count;
 };
 

@@ -102,42 +102,80 @@ void match_documents_index(struct match_contract *c, struct arena *a)
     }
 }
 
-/* The longest number that begins with the next run. Advances *at past it, or else past that run. */
-static struct named find_next(const struct map *index, const char **at, int64_t cents)
+struct scan {
+    const struct map *index;
+    const char *at;
+    int64_t cents;
+    /* The last complete number without its last run, if the payment exceeds that document. */
+    struct key series;
+    size_t series_digits;
+};
+
+static struct named look_up(struct scan *scan, const struct key *k, size_t last_run)
+{
+    struct named found = {.is_shortened = true};
+    const bool telling = k->has_letter || k->size >= SHORTENED_LENGTH_MIN;
+    const struct spelling *s = telling ? map_get(scan->index, bytes_of(k->text, k->size)) : NULL;
+    for (; s != NULL; s = s->next) {
+        if (k->runs > s->runs && s->document->cents != scan->cents) {
+            continue;
+        }
+        named_add(&found, s->document->who);
+        found.needs_account |= s->document->needs_account;
+        found.is_shortened &= s->is_shortened;
+        if (!s->is_shortened && s->document->cents < scan->cents) {
+            scan->series = *k;
+            scan->series.size -= last_run;
+            scan->series.runs--;
+            scan->series_digits = last_run;
+        }
+    }
+    return found;
+}
+
+/* The longest number that begins with the next run. Advances past it, or else past that run. A run
+ * alone may continue a series, as in "FA-2027-0036 + 0037". */
+static struct named find_next(struct scan *scan)
 {
     struct named longest = {0};
     struct key k = {.size = 0};
-    const char *end = *at;
-    (void)next_run(at);
-    while (append(&k, next_run(&end))) {
-        struct named found = {.is_shortened = true};
-        const bool telling = k.has_letter || k.size >= SHORTENED_LENGTH_MIN;
-        const struct spelling *s = telling ? map_get(index, bytes_of(k.text, k.size)) : NULL;
-        for (; s != NULL; s = s->next) {
-            if (k.runs <= s->runs || s->document->cents == cents) {
-                named_add(&found, s->document->who);
-                found.needs_account |= s->document->needs_account;
-                found.is_shortened &= s->is_shortened;
-            }
-        }
+    const char *end = scan->at;
+    const struct bytes first = next_run(&scan->at);
+    for (struct bytes run = next_run(&end); append(&k, run); run = next_run(&end)) {
+        const struct named found = look_up(scan, &k, run.size);
         if (found.who != NULL) {
             longest = found;
-            *at = end;
+            scan->at = end;
         }
+    }
+    k = scan->series;
+    if (longest.who == NULL && first.size == scan->series_digits && append(&k, first)) {
+        longest = look_up(scan, &k, first.size);
     }
     return longest;
 }
 
-struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p)
+static struct scan scan_of(const struct match_contract *c, const struct camt_payment *p)
+{
+    return (struct scan){
+        .index = &c->by_number, .at = c->document_count > 0 ? p->text : "", .cents = p->cents};
+}
+
+struct named match_documents_find(const struct match_contract *c, const struct camt_payment *p,
+                                  const struct name_visitor *each)
 {
     struct named all = {.is_shortened = true};
-    for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
-        const struct named one = find_next(&c->by_number, &at, p->cents);
-        if (one.who != NULL) {
-            named_add(&all, one.who);
-            all.several |= one.several;
-            all.needs_account |= one.needs_account;
-            all.is_shortened &= one.is_shortened;
+    for (struct scan scan = scan_of(c, p); *scan.at != '\0';) {
+        const struct named one = find_next(&scan);
+        if (one.who == NULL) {
+            continue;
+        }
+        named_add(&all, one.who);
+        all.several |= one.several;
+        all.needs_account |= one.needs_account;
+        all.is_shortened &= one.is_shortened;
+        if (each != NULL) {
+            each->visit(each->context, c, one.who);
         }
     }
     return all;
@@ -145,19 +183,19 @@ struct named match_documents_find(const struct match_contract *c, const struct c
 
 void match_documents_blank(const struct match_contract *c, const struct camt_payment *p, char *copy)
 {
-    for (const char *at = p->text; *at != '\0' && c->document_count > 0;) {
-        const char *start = at;
-        if (find_next(&c->by_number, &at, p->cents).who != NULL) {
-            memset(copy + (start - p->text), ' ', (size_t)(at - start));
+    for (struct scan scan = scan_of(c, p); *scan.at != '\0';) {
+        const char *start = scan.at;
+        if (find_next(&scan).who != NULL) {
+            memset(copy + (start - p->text), ' ', (size_t)(scan.at - start));
         }
     }
 }
 
 const char *match_documents_outside(const struct match *m, const struct camt_payment *p)
 {
-    const char *contract = match_documents_find(&m->outside, p).who;
+    const char *contract = match_documents_find(&m->outside, p, NULL).who;
     for (size_t i = 0; i < m->contract_count && contract != NULL; i++) {
-        if (match_documents_find(&m->contracts[i], p).who != NULL) {
+        if (match_documents_find(&m->contracts[i], p, NULL).who != NULL) {
             return NULL;
         }
     }

@@ -312,8 +312,11 @@ void match_by_keys(struct match *m, struct match_item *item)
 /* `who` is a party or bill, without its contract. */
 static void add_named(struct match *m, struct match_item *item, const char *who)
 {
-    if (item->named_count > 0 && strcmp(item->named[item->named_count - 1], who) == 0) {
-        return;
+    /* The orders of a batch, which may be thousands, have each holder once. */
+    for (size_t back = 1; back <= item->named_count && back <= MATCH_SHARES_MAX; back++) {
+        if (strcmp(item->named[item->named_count - back], who) == 0) {
+            return;
+        }
     }
     if ((item->named_count & (item->named_count - 1)) == 0) {
         const char **larger =
@@ -355,6 +358,17 @@ void match_describe_credit(struct match *m, const struct batch *b)
     }
 }
 
+struct naming {
+    struct match *match;
+    struct match_item *item;
+};
+
+static void add_named_in_text(void *naming, const struct match_contract *c, const char *who)
+{
+    const struct naming *n = naming;
+    add_named(n->match, n->item, who);
+}
+
 void match_describe(struct match *m, struct match_item *item)
 {
     const struct camt_payment *p = item->payment;
@@ -362,7 +376,6 @@ void match_describe(struct match *m, struct match_item *item)
         return;
     }
     const struct match_order *o = named_order(m, item);
-    const char *by_text = match_payer_by_text(m, p).who;
     const char *const keys[] = {p->mandate, p->iban};
     if (o != NULL) {
         add_named(m, item, o->holder);
@@ -372,13 +385,17 @@ void match_describe(struct match *m, struct match_item *item)
             add_named(m, item, h->party);
         }
     }
-    if (by_text != NULL) {
-        add_named(m, item, match_bare(m, by_text));
+    match_payer_each_named(m, p,
+                           &(struct name_visitor){add_named_in_text, &(struct naming){m, item}});
+    for (size_t i = 0; i < MATCH_LIKELY_MAX && item->likely[i] != NULL; i++) {
+        add_named(m, item, match_bare(m, item->likely[i]));
     }
     if (item->suggestion == NULL && o == NULL && !item->is_undecided) {
         item->suggestion = suggest_by_amount(m, item);
     }
-    if (item->suggestion == NULL && o == NULL && !return_is_claimed(p) && item->likely[1] == NULL) {
+    /* Money that went out would become her debt, and may as well have refunded her expenses. */
+    const bool is_payment = item->cents > 0 && o == NULL && !return_is_claimed(p);
+    if (item->suggestion == NULL && is_payment && item->likely[1] == NULL) {
         item->suggestion = item->likely[0];
     }
 }

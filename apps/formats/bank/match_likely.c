@@ -1,6 +1,7 @@
 #include "apps/formats/bank/match_likely.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/formats/bank/match_payer.h"
@@ -15,7 +16,7 @@ struct sharing {
 enum { WORDS_MAX = SEPA_NAME_SIZE / 2 + 1 };
 
 /* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
- * `omitted` is item out, since banks drop middle names; WORDS_MAX omits none. The result is empty
+ * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty
  * if there is no such word. */
 static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAME_SIZE + 1])
 {
@@ -106,6 +107,31 @@ static void suggest_holders(struct match *m, const struct match_contract *c,
     }
 }
 
+struct suggesting {
+    struct match *match;
+    struct match_item *item;
+};
+
+static void suggest_named(void *suggesting, const struct match_contract *c, const char *who)
+{
+    const struct suggesting *s = suggesting;
+    suggest_to_all(s->match, c, &(struct sharing){.item = s->item}, who);
+}
+
+/* Some tables have the payer only in the text, so any two words in a row may be her name. */
+static void index_names_in_text(struct match *m, struct map *index, struct match_item *item)
+{
+    char pair[SEPA_NAME_SIZE];
+    char key[SEPA_NAME_SIZE + 1];
+    for (const char *first = item->payment->text; strchr(first, ' ') != NULL;) {
+        const char *second = strchr(first, ' ') + 1;
+        const size_t size = (size_t)(second - first) + strcspn(second, " ");
+        (void)snprintf(pair, sizeof pair, "%.*s", (int)size, first);
+        index_waiting(m, index, name_key(pair, WORDS_MAX, key), item);
+        first = second;
+    }
+}
+
 void match_likely_mark(struct match *m)
 {
     char key[SEPA_NAME_SIZE + 1];
@@ -118,6 +144,13 @@ void match_likely_mark(struct match *m)
         const struct payer named = match_payer_by_text(m, item->payment);
         if (named.who != NULL || named.suggested != NULL) {
             suggest(item, named.who != NULL ? named.who : named.suggested);
+        } else {
+            match_payer_each_named(
+                m, item->payment,
+                &(struct name_visitor){suggest_named, &(struct suggesting){m, item}});
+        }
+        if (item->payment->name[0] == '\0') {
+            index_names_in_text(m, &by_name, item);
         }
         index_waiting(m, &by_iban, bytes_text(item->payment->iban), item);
         index_waiting(m, &by_name, name_key(item->payment->name, WORDS_MAX, key), item);

@@ -3,8 +3,6 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "apps/formats/bank/match_documents.h"
-
 enum { NAME_SIZE = 72 };
 
 /* What points to a payer, from weak to strong. */
@@ -179,7 +177,8 @@ static bool stands_alone(const struct camt_payment *p, const char *start, const 
     return start == main_end + 1 && *end == '\0';
 }
 
-static struct named named_in_text(const struct match_contract *c, const struct camt_payment *p)
+static struct named named_in_text(const struct match_contract *c, const struct camt_payment *p,
+                                  const struct name_visitor *each)
 {
     struct named found = {0};
     for (const char *at = p->text; *at != '\0'; at += *at != '\0') {
@@ -189,9 +188,13 @@ static struct named named_in_text(const struct match_contract *c, const struct c
             break; /* it is mistyped, and its groups may be the number of another bill */
         }
         const bool alone = stands_alone(p, (const char *)word.data, at);
-        if (n != NULL && (alone || is_telling(word) || has_account(c, n->who, p->iban))) {
-            found.several |= n->several || (found.who != NULL && strcmp(found.who, n->who) != 0);
-            found.who = n->who;
+        if (n == NULL || !(alone || is_telling(word) || has_account(c, n->who, p->iban))) {
+            continue;
+        }
+        found.several |= n->several || (found.who != NULL && strcmp(found.who, n->who) != 0);
+        found.who = n->who;
+        if (each != NULL) {
+            each->visit(each->context, c, n->who);
         }
     }
     return found;
@@ -205,9 +208,9 @@ static const char *qualified(struct match *m, const struct match_contract *c, co
 static struct verdict by_text(struct match *m, const struct match_contract *c,
                               const struct camt_payment *p, const struct named *account)
 {
-    struct named text = named_in_text(c, p);
+    struct named text = named_in_text(c, p, NULL);
     struct verdict v = {.evidence = c->holders_pay ? BY_NAME : BY_NUMBER};
-    const struct named quoted = match_documents_find(c, p);
+    const struct named quoted = match_documents_find(c, p, NULL);
     const bool is_guess = text.who == NULL && quoted.is_shortened;
     if (quoted.who != NULL && (c->holders_pay || text.who == NULL)) {
         named_add(&text, quoted.who);
@@ -362,6 +365,15 @@ struct payer match_payer_by_text(struct match *m, const struct camt_payment *p)
     struct camt_payment text_only = *p;
     text_only.iban[0] = '\0';
     return find_payer(m, &text_only, false);
+}
+
+void match_payer_each_named(const struct match *m, const struct camt_payment *p,
+                            const struct name_visitor *each)
+{
+    for (const struct match_contract *c = m->contracts; c < m->contracts + m->contract_count; c++) {
+        (void)named_in_text(c, p, each);
+        (void)match_documents_find(c, p, each);
+    }
 }
 
 struct payer match_payer(struct match *m, const struct camt_payment *p)

@@ -2,7 +2,7 @@
 #ifndef APPS_FORMATS_BANK_MATCH_PAYER_H
 #define APPS_FORMATS_BANK_MATCH_PAYER_H
 
-#include "apps/formats/bank/match.h"
+#include "apps/formats/bank/match_documents.h"
 
 struct payer {
     const char *who;        /* NULL: not known */
@@ -21,6 +21,10 @@ struct payer match_payer(struct match *m, const struct camt_payment *p);
 
 /* Whom its text alone names. */
 struct payer match_payer_by_text(struct match *m, const struct camt_payment *p);
+
+/* All whom its text names, even if they disagree with each other. */
+void match_payer_each_named(const struct match *m, const struct camt_payment *p,
+                            const struct name_visitor *each);
 
 /* Whether the payment's text has a digit outside the names and numbers that the contracts know. */
 bool match_payer_has_unknown_number(const struct match *m, const struct camt_payment *p);

@@ -112,9 +112,12 @@ static bool is_believable(struct match *m, struct match_item *item, const struct
                              "a return with charges of %s",
                              o->id, o->who, sepa_amount(llabs(o->cents), amounts[0]),
                              sepa_amount(fee, amounts[1]));
-    const bool is_likely =
-        return_is_claimed(item->payment) && fee <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
-    item->suggestion = is_likely ? o->id : o->who;
+    /* A payee may send a part back. Nobody refunds more than a debit, and as her charge, a return
+     * would lose its hold. */
+    const bool is_repayment = o->cents < 0 && !return_is_claimed(item->payment);
+    if (is_repayment || fee <= RETURN_UNSTATED_CHARGES_CENTS_MAX) {
+        item->suggestion = is_repayment ? o->who : o->id;
+    }
     return false;
 }
 

@@ -87,7 +87,40 @@ static void shortened_numbers_and_names_only_suggest(void **state)
         begin(state);
         assert_import(ALONE(CASES[i][0]), "left CREDIT01 1000;");
         assert_string_equal(waiting()->suggestion, CASES[i][1]);
+        assert_names(CASES[i][1]);
     }
+}
+
+static void a_name_may_stand_in_the_text_of_a_table(void **state)
+{
+    assert_import(CSV("17.08.26;9;;VIR SEPA MME ANN ARBOR ENERGIE\n"), "left 260817C900-1 900;");
+    assert_string_equal(waiting()->suggestion, "c01");
+    assert_names("c01");
+}
+
+static void a_payment_for_several_names_them_all(void **state)
+{
+    static const char *const ENTRIES[] = {
+        "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("RE-2027-0005 RE-2027-0105")),
+        "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("RE-2027-0005 + 0105")),
+        "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("c02 and c03"))};
+    for (size_t i = 0; i < sizeof ENTRIES / sizeof *ENTRIES; i++) {
+        begin(state);
+        assert_import(ALONE(ENTRIES[i]), "left CREDIT01 1700;");
+        assert_null(waiting()->suggestion);
+        assert_int_equal(waiting()->named_count, 2);
+        assert_string_equal(waiting()->named[0], "c02");
+        assert_string_equal(waiting()->named[1], "c03");
+    }
+    begin(state);
+    assert_import(ALONE(FROM(DEBTOR(ZOE) TEXT("RE-2027-0005 of 0105"))), "CREDIT01 c02 1000;");
+}
+
+static void money_that_went_out_is_not_suggested_as_a_debt(void **state)
+{
+    assert_import(ALONE("17 -40 DEBIT001 " ONE(CREDITOR(ANN))), "left DEBIT001 -4000;");
+    assert_null(waiting()->suggestion);
+    assert_names("c01");
 }
 
 static void an_account_pays_its_only_unpaid_bill_once(void **state)
@@ -395,6 +428,9 @@ int main(void)
         cmocka_unit_test_setup(transfers_of_members_are_not_guessed, begin),
         cmocka_unit_test_setup(a_creditor_reference_names_its_party, begin),
         cmocka_unit_test_setup(shortened_numbers_and_names_only_suggest, begin),
+        cmocka_unit_test_setup(a_name_may_stand_in_the_text_of_a_table, begin),
+        cmocka_unit_test_setup(a_payment_for_several_names_them_all, begin),
+        cmocka_unit_test_setup(money_that_went_out_is_not_suggested_as_a_debt, begin),
         cmocka_unit_test_setup(an_account_pays_its_only_unpaid_bill_once, begin),
         cmocka_unit_test_setup(money_from_an_own_account_is_unrelated, begin),
         cmocka_unit_test_setup(a_fee_needs_an_option, begin),

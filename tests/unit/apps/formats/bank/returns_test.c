@@ -161,6 +161,21 @@ static void a_near_amount_only_suggests_and_names_the_debtor(void **state)
     assert_string_equal(waiting()->named[0], "c01");
 }
 
+static void a_debit_that_quotes_an_order_suggests_its_return(void **state)
+{
+    begin_booked();
+    assert_import(CSV("20.08.26;-13;;DD1-1 MD06\n"), "left 260820D1300-1 -1300;");
+    assert_string_equal(waiting()->suggestion, "DD1-1");
+}
+
+static void a_table_may_have_a_column_for_the_reason(void **state)
+{
+    begin_booked();
+    assert_import("Datum;Bedrag;Transactiereferentie;Reden retour\n"
+                  "2026-08-20;-13,00;DD1-1;AC04 Rekening opgeheven\n",
+                  "260820D1300-1 c01 -1000 returns BATCH001#1 AC04;260820D1300-1#f home -300;");
+}
+
 static void equal_debits_are_interchangeable(void **state)
 {
     begin_booked();
@@ -233,6 +248,8 @@ int main(void)
         cmocka_unit_test_setup(an_order_is_returned_once_and_in_full, begin),
         cmocka_unit_test_setup(the_original_amount_chooses_the_order, begin),
         cmocka_unit_test_setup(a_near_amount_only_suggests_and_names_the_debtor, begin),
+        cmocka_unit_test_setup(a_debit_that_quotes_an_order_suggests_its_return, begin),
+        cmocka_unit_test_setup(a_table_may_have_a_column_for_the_reason, begin),
         cmocka_unit_test_setup(equal_debits_are_interchangeable, begin),
         cmocka_unit_test_setup(a_later_equal_debit_may_take_the_place_of_a_returned_one, begin),
         cmocka_unit_test_setup(a_return_and_an_equal_take_back_may_change_places, begin),
