@@ -17,7 +17,7 @@ static const struct {
          "|booking date|posting date|buchungstag|buchungsdatum|buchung|date de "
          "comptabilisation|date comptable|boekingsdatum|boekdatum|date operation|date d "
          "operation|date de l operation|dateop|transaction date|transactiedatum|date|datum|value "
-         "date|valutadatum|wertstellung|date de valeur|"},
+         "date|valutadatum|wertstellung|date de valeur|settlement date local|"},
     [BANK_AMOUNT] =
         {"amount", "|amount|betrag|umsatz|montant|montant de l operation|bedrag|transactiebedrag|"},
     [BANK_CREDIT] = {"credit", "|credit|paid in|money in|haben|eingang|gutschrift|bij|"},
@@ -45,11 +45,11 @@ static const struct {
                                  "id|rum|reference du mandat|machtigingskenmerk|"},
     [BANK_BATCH] = {"batch", "|batch|batch id|sammlerreferenz|"},
     [BANK_TYPE] = {"type", "|transaction type|umsatzart|buchungstext|type operation|type d "
-                           "operation|mutatiesoort|type|"},
+                           "operation|mutatiesoort|type|payment method|"},
     [BANK_STATUS] = {"status", "|status|statut|state|info|"},
     [BANK_CURRENCY] = {"currency", "|currency|wahrung|waehrung|devise|munt|muntsoort|"},
     [BANK_ACCOUNT] = {"account", "|own iban|iban auftragskonto|auftragskonto|iban "
-                                 "kontoinhaber|eigene iban|rekening|iban bban|"},
+                                 "kontoinhaber|eigene iban|account iban|rekening|iban bban|"},
     [BANK_BALANCE] =
         {"balance",
          "|balance|saldo nach buchung|saldo|kontostand|solde|saldo na mutatie|saldo na trn|"},
@@ -58,6 +58,8 @@ static const struct {
                       "ruecklastschrift|charges|fees|fee|gebuhren|gebuehren|spesen|frais|kosten|"},
     [BANK_ORIGINAL] = {"original", "|lastschrift ursprungsbetrag|original debit amount|montant du "
                                    "prelevement d origine|oorspronkelijk incassobedrag|"},
+    [BANK_REASON] = {"reason", "|return reason|ruckgabegrund|rueckgabegrund|motif de rejet|motif "
+                               "du rejet|reden retour|retourreden|"},
 };
 
 /* Some banks have a short label, and the payer's own words in another column. */

@@ -25,6 +25,7 @@ enum bank_field {
     BANK_BALANCE,
     BANK_CHARGES,
     BANK_ORIGINAL,
+    BANK_REASON,
     BANK_FIELDS
 };
 enum { COLUMNS_MAX = 100 }; /* bank exports have up to about 40 */

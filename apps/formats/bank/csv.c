@@ -360,10 +360,10 @@ static void read_further_texts(const struct reader *r, const struct row *row,
     p->appended = (int64_t)(strlen(p->text) - size);
 }
 
-static void read_reason(struct bytes type, struct camt_payment *p)
+static void read_reason(struct bytes text, struct camt_payment *p)
 {
     char upper[sizeof p->text];
-    KEEP(upper, type);
+    KEEP(upper, text);
     for (char *c = upper; *c != '\0'; c++) {
         *c = (char)toupper((unsigned char)*c);
     }
@@ -380,10 +380,11 @@ static int64_t unsigned_cents(const struct reader *r, const struct row *row, enu
     return parse_cents(&r->signs, cell_of(r, row, field), &cents) ? llabs(cents) : 0;
 }
 
-/* Only the bank writes the type, so a payer's text cannot make a payment a fee or a return. */
+/* Only the bank writes type and reason, so a payer cannot make a payment a fee or a return. */
 static void read_payment(const struct reader *r, const struct row *row, struct camt_payment *p)
 {
     const struct bytes type = cell_of(r, row, BANK_TYPE).text;
+    const struct bytes reason = cell_of(r, row, BANK_REASON).text;
     char iban[2 * SEPA_ID_SIZE];
     KEEP(iban, cell_of(r, row, BANK_IBAN).text);
     if (iban_parse(iban, p->iban) != NULL || strcmp(p->iban, r->camt->iban) == 0) {
@@ -397,11 +398,14 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
     read_further_texts(r, row, p);
     p->fee = has_one_of(
         type, "fee fees entgelt entgelte entgeltabschluss abschluss gebuhren frais kosten");
-    p->returned = has_one_of(type, "return returned rucklastschrift ruecklastschrift "
-                                   "ruckbelastung rueckbelastung retoure impaye rejet stornering "
-                                   "ruckuberweisung rueckueberweisung retour ruckbuchung "
-                                   "rueckbuchung storno terugboeking retourboeking");
+    p->returned =
+        has_one_of(type, "return returned rucklastschrift ruecklastschrift "
+                         "ruckbelastung rueckbelastung retoure retouren impaye rejet stornering "
+                         "ruckuberweisung rueckueberweisung retour ruckbuchung "
+                         "rueckbuchung storno terugboeking retourboeking");
     read_reason(type, p);
+    read_reason(reason, p);
+    p->returned |= return_code_in(reason) != NULL;
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");
     p->untyped = r->columns->at[BANK_MANDATE] == 0;

@@ -43,6 +43,7 @@ const FIELDS = {
     "balance",
     "charges",
     "original",
+    "reason",
   ],
   hours: [
     ...["client", "agreement", "caregiver", "day", "duration", "start", "end", "break"],

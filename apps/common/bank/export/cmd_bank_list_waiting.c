@@ -36,8 +36,11 @@ static const char *next_step(const json_t *rejection)
     if (strcmp(state, "ordered") == 0) {
         return "it is ordered again";
     }
+    const char *code = json_get_text_or_null(rejection, "return_code");
     if (json_get_bool(rejection, "held")) {
-        return "on hold; store a new account or mandate, or export with --release";
+        return code == NULL || sepa_hold_of(code) == SEPA_HOLD_MANDATE
+                   ? "on hold; store a new mandate, or get her consent and export with --release"
+                   : "on hold; store a new account or mandate, or export with --release";
     }
     const json_t *obstacle = json_object_get(rejection, "obstacle");
     return obstacle != NULL ? json_get_text(obstacle, "why") : "it is due again";

@@ -1,5 +1,6 @@
 #include "apps/common/bank/statements/bank_lines.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -358,11 +359,16 @@ json_t *bank_lines_balances(const struct bank_lines *l, struct bank_tables *b, c
 void bank_lines_print_balances(const json_t *balances)
 {
     JSON_EACH (one, balances) {
+        const char *name = json_get_text(one, "account");
+        const bool is_iban = isupper((unsigned char)name[0]);
+        printf("%saccount %s", is_iban ? "" : "another ", name);
         if (json_object_get(one, "bank") == NULL) {
+            printf(": waiting %s; without balances, a missing statement goes unnoticed\n",
+                   json_get_text(one, "waiting"));
             continue;
         }
-        printf("account %s on %s: bank %s, ledger %s, waiting %s", json_get_text(one, "account"),
-               json_get_text(one, "day"), json_get_text(one, "bank"), json_get_text(one, "ledger"),
+        printf(" on %s: bank %s, ledger %s, waiting %s", json_get_text(one, "day"),
+               json_get_text(one, "bank"), json_get_text(one, "ledger"),
                json_get_text(one, "waiting"));
         if (strcmp(json_get_text(one, "gap"), "0.00 EUR") != 0) {
             printf(", %s %s", json_get_bool(one, "stops_debits") ? "GAP" : "skipped gap",
