@@ -265,6 +265,8 @@ def upgrade_programs(bench, story, books, build):
     bench.build = build
     bench.cli = story.cli = harness.lab_module.binary(build, "concordat")
     books.check_unchanged("with the new command")
+    bench.raise_to_current()
+    books.check_unchanged("at the newest feature level")
 
 
 def follow(bench, step):

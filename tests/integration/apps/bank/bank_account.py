@@ -79,7 +79,7 @@ def both_directions(care: Desk, _recovery: Desk) -> None:
     care.bank.style = play_bank.STYLES["fr"]
     care.book(statement, *BOTH, f"--assign={entry.ref}#1={RECOVERY}/els",
               f"--assign={entry.ref}#2=@fees")
-    told = care.book(statement, "--directory", care.path("empty"), code=1)
+    told = care.book(statement, "--directory", care.path("empty"))
     equal(booked(told), [], "a payment that the other contract has is not booked again")
 
 

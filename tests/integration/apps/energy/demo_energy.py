@@ -24,9 +24,11 @@ from invoice_office import text_of
 SCREEN_LINES = 32
 QUARTER_HOURS_PER_MONTH = 31 * 96
 # For the guide: the bank carries out the demo's debits and the files that it is given.
-BANK = """bank_executes() { PYTHONPATH=$ROOT/tests/lib python3 -B -c '
-import csv, sys, play_bank
-bank = play_bank.Bank(next(csv.DictReader(open("members.csv")))["iban"])
+BANK = """bank_executes() {
+concordat bank list-waiting solar.roq --json | PYTHONPATH=$ROOT/tests/lib python3 -B -c '
+import bank_desk, json, sys, play_bank
+[account] = json.load(sys.stdin)["accounts"]
+bank = play_bank.Bank(account["account"], opening=bank_desk.cents(account["bank"]))
 for path in sys.argv[1:]:
     bank.take(path)
 bank.write("statement.xml")' DD*.xml "$@"; }
