@@ -228,7 +228,7 @@ def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
     """Returns the young ledger and the old one."""
     sys.path.append(os.path.join(harness.ROOT, "tests", "office"))
     towns, cases = map(importlib.import_module, ("town", "retention.cases"))
-    settings = argparse.Namespace(verbose=False, prune=False, keep=args.keep)
+    settings = argparse.Namespace(verbose=False, prune=False, keep=args.keep, level=None)
     with contextlib.ExitStack() as running:
         def grow(years: int) -> Decade:
             town = towns.founded(datetime.date(FIRST_YEAR, 1, 1), settings, args.build)

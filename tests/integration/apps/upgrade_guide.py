@@ -30,6 +30,12 @@ CENTS_PER_10_KWH = 174  # 0.14 EUR/kWh, a fee of 0.005 EUR/kWh, and 20 % VAT
 TAX_CENTS = {"TF-1001": 62000, "TF-1003": 48980}
 PART_PAID_CENTS, REMINDER_FEE_CENTS, DAYS_TO_PAY = 20000, 750, 45
 STRANGERS_IBAN = play_bank.iban("FR", 9)
+# `care apply` finds these in the release's demo.
+KNOWN_WARNINGS = """
+no_warning() {
+    ! grep '^concordat: warning: ' "$OUTPUT" |
+        grep -v -e 'no strict reads' -e 'too few serving officers' -e 'checks the new accounts'
+}"""
 
 
 def module(name):
@@ -277,7 +283,8 @@ def follow(bench, step):
     only_step = [(rf"(?s)\A.*?\n## Upgrade the contracts\n.*?\n(?=### {step}\. )", blank),
                  (r"(?s)(?<=\S)\n+#+ [^\n]*\n\n.*", "\n")]  # from the next step on
     proposer, voter = (bench.lab.path(name, "profile.json") for name in (PROPOSER, VOTER))
-    guide.run(bench, "how-to/operate/upgrade.md", only_step, f"export CONCORDAT_PROFILE={proposer}")
+    guide.run(bench, "how-to/operate/upgrade.md", only_step,
+              f"export CONCORDAT_PROFILE={proposer}{KNOWN_WARNINGS}")
     numbers = [str(line["number"]) for line in bench.lines("proposal", "list", profile=voter)]
     if numbers:
         bench.run("proposal", "vote", *numbers, "yes", profile=voter)
@@ -304,7 +311,7 @@ def upgrade_contracts(bench, story, books):
     check("warning" not in follow(bench, 4), "no upgrade is unfinished")
     after = templates(bench)
     equal(sorted(after[name].split()[1] for name in before if before[name] != after[name]),
-          ["care", "care-office", "care-recovery", "community", "documents"],
+          ["care", "care-office", "care-recovery", "community", "documents", "mandates", "tax"],
           f"of {len(before)} contracts from templates, those with a new version are upgraded")
 
 
