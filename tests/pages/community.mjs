@@ -353,7 +353,7 @@ async function bank(stage, page, data) {
   await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: "bank.entry.kind.order", audit });
   await page.sees("community.equal");
   await confirmBookings(page);
-  await receiptOf(stage, page, "bank_received");
+  await receiptOf(stage, page, "bank_returned"); // of the last decision
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
   await stage.run("bank", "import", TWIN, other, ...answers, "--fees", OWN, withLists(stage));
