@@ -25,7 +25,7 @@ const pdfText = (path) => execFileSync("pdftotext", [path, "-"], { encoding: "ut
 
 const BANK = `
 import datetime, sys, play_bank
-own, order, path, prefix = sys.argv[1:]
+own, order, path, prefix, stated = sys.argv[1:]
 bank = play_bank.Bank(own)
 debit = bank.take(order)[0]
 bank.give_back(debit, bank.entries[0].day, reason="").code = "PMNT RDDT ESDD"
@@ -33,6 +33,7 @@ bank.entries[-1].payments[0].cents -= 300
 bank.receive(bank.entries[0].day, 1250, play_bank.iban("FR", 999), "thanks", "<b>Unknown</b>")
 for entry in bank.entries:
     entry.ref = prefix + entry.ref  # equal references would be one payment in two contracts
+bank.iban = stated
 bank.write(path)
 print(bank.entries[-2].ref, bank.entries[-1].ref)`;
 
@@ -341,8 +342,9 @@ async function bank(stage, page, data) {
   const [twin] = (await stage.json("bank", "export", TWIN, ...order)).batches;
 
   const [statement, other] = [stage.scratch("page.xml"), stage.scratch("twin.xml")];
-  python(stage, BANK, data.iban, file.path, statement, "P");
-  const [back, ref] = python(stage, BANK, data.iban, twin.file, other, "T").split(" ");
+  python(stage, BANK, data.iban, file.path, statement, "P", data.iban);
+  const twinAccount = "DE89370400440532013000"; // only one contract records an account's lines
+  const [back, ref] = python(stage, BANK, data.iban, twin.file, other, "T", twinAccount).split(" ");
   await page.go(`#/bank/${PAGE}/statement`);
   await page.upload("community.statement", statement);
   await page.sees("<b>Unknown</b>");
@@ -356,7 +358,7 @@ async function bank(stage, page, data) {
   await receiptOf(stage, page, "bank_returned"); // of the last decision
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
-  await stage.run("bank", "import", TWIN, other, ...answers, "--fees", OWN, withLists(stage));
+  await stage.run("bank", "import", TWIN, other, ...answers, "--own", twinAccount, "--fees", OWN, withLists(stage));
   await compare(stage, data, ["bank_asked"]);
   assert.equal(`${await stage.books.balance(PAGE, "wallet", "c02")}`, "12.50 EUR");
   assert.deepEqual((await stage.json("bank", "import", PAGE, statement, withLists(stage))).booked, []);

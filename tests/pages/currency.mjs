@@ -173,7 +173,7 @@ async function refund(stage, shop, customer) {
 
 /** A correction that states a refund names the payee's last payment to the payer. */
 async function lastSeen(stage, { payer, payee }) {
-  const ledger = await stage.ledger(payee);
+  const ledger = await stage.ledger("galet.bureau", { profile: stage.path("as-galet.bureau", "profile.json") });
   const payments = await Array.fromAsync(ledger.rows(CONTRACT, "payment", [payee, payer]));
   return { last_seen: payments.at(-1)?.no ?? 0 };
 }
