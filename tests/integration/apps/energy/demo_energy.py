@@ -32,8 +32,7 @@ bank = play_bank.Bank(account["account"], opening=bank_desk.cents(account["bank"
 for path in sys.argv[1:]:
     bank.take(path)
 bank.write("statement.xml")' DD*.xml "$@"; }
-# This bank books on the due day, which has not come yet.
-no_warning() { ! grep '^concordat: warning: ' "$OUTPUT" | grep -v 'dated in the future'; }
+no_warning() { ! grep '^concordat: warning: ' "$OUTPUT"; }
 """
 
 
