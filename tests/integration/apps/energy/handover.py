@@ -233,6 +233,9 @@ def hand_over(clock: Any, communities: list[Community]) -> None:
     cross_midnight(clock, communities[1])
     first.run(OLD, "bank", "export", first.name, f"--due={month(3)}",
               "--out", first.people + ".late", code=(1, 2))
+    for _ in OLD, NEW:  # an import needs the lines in the version of each
+        first.bench.run("proposal", "new", "upgrades", "community", "--contract", first.name,
+                        "--repair", f"--effective={month(-1)}")
     for c in communities:
         c.pay(NEW, 20)
         equal(c.paid, [1000, 2000], f"{c.name}: the new party orders only what is left")
