@@ -364,7 +364,10 @@ async function bank(stage, page, data) {
   assert.deepEqual((await stage.json("bank", "import", PAGE, statement, withLists(stage))).booked, []);
   stage.ok("direct debits are the command's file, and a statement is booked as by the command");
 
-  const [repeated] = (await stage.json("bank", "export", PAGE, ...order)).batches;
+  const debtor = again.orders[0].who;
+  const { left } = await stage.json("bank", "export", PAGE, ...order);
+  assert.equal(left.find(({ who }) => who === debtor)?.cause, "held", JSON.stringify(left)); // no reason was given
+  const [repeated] = (await stage.json("bank", "export", PAGE, "--release", debtor, ...order)).batches;
   const report = stage.scratch("status.xml");
   const group = `<OrgnlMsgId>${repeated.batch}</OrgnlMsgId><GrpSts>RJCT</GrpSts>`;
   const body = `<CstmrPmtStsRpt><OrgnlGrpInfAndSts>${group}</OrgnlGrpInfAndSts></CstmrPmtStsRpt>`;
