@@ -106,35 +106,48 @@ struct scan {
     const struct map *index;
     const char *at;
     int64_t cents;
-    /* The last complete number without its last run, if the payment exceeds that document. */
-    struct key series;
-    size_t series_digits;
+    struct key last;       /* the last complete number */
+    size_t last_run;       /* the size of its last run */
+    int64_t further_cents; /* by which the payment exceeds that document */
 };
 
-static struct named look_up(struct scan *scan, const struct key *k, size_t last_run)
+static struct named look_up(struct scan *scan, const struct key *k, size_t last_run,
+                            int64_t cents_max)
 {
     struct named found = {.is_shortened = true};
     const bool telling = k->has_letter || k->size >= SHORTENED_LENGTH_MIN;
     const struct spelling *s = telling ? map_get(scan->index, bytes_of(k->text, k->size)) : NULL;
     for (; s != NULL; s = s->next) {
-        if (k->runs > s->runs && s->document->cents != scan->cents) {
+        const int64_t cents = s->document->cents;
+        if (cents > cents_max || (k->runs > s->runs && cents != scan->cents)) {
             continue;
         }
         named_add(&found, s->document->who);
         found.needs_account |= s->document->needs_account;
         found.is_shortened &= s->is_shortened;
-        if (!s->is_shortened && s->document->cents < scan->cents) {
-            scan->series = *k;
-            scan->series.size -= last_run;
-            scan->series.runs--;
-            scan->series_digits = last_run;
+        if (!s->is_shortened) {
+            scan->last = *k;
+            scan->last_run = last_run;
+            scan->further_cents = scan->cents - cents;
         }
     }
     return found;
 }
 
-/* The longest number that begins with the next run. Advances past it, or else past that run. A run
- * alone may continue a series, as in "FA-2027-0036 + 0037". */
+/* A run may be the end of a further number, as in "FA-2027-0036 + 37". */
+static struct named continue_series(struct scan *scan, struct bytes run)
+{
+    struct key k = scan->last;
+    if (run.size == 0 || run.size > scan->last_run) {
+        return (struct named){0};
+    }
+    k.size -= run.size;
+    k.runs--;
+    (void)append(&k, run);
+    return look_up(scan, &k, scan->last_run, scan->further_cents);
+}
+
+/* The longest number that begins with the next run. Advances past it, or else past that run. */
 static struct named find_next(struct scan *scan)
 {
     struct named longest = {0};
@@ -142,17 +155,13 @@ static struct named find_next(struct scan *scan)
     const char *end = scan->at;
     const struct bytes first = next_run(&scan->at);
     for (struct bytes run = next_run(&end); append(&k, run); run = next_run(&end)) {
-        const struct named found = look_up(scan, &k, run.size);
+        const struct named found = look_up(scan, &k, run.size, INT64_MAX);
         if (found.who != NULL) {
             longest = found;
             scan->at = end;
         }
     }
-    k = scan->series;
-    if (longest.who == NULL && first.size == scan->series_digits && append(&k, first)) {
-        longest = look_up(scan, &k, first.size);
-    }
-    return longest;
+    return longest.who != NULL ? longest : continue_series(scan, first);
 }
 
 static struct scan scan_of(const struct match_contract *c, const struct camt_payment *p)

@@ -15,13 +15,16 @@ struct sharing {
 
 enum { WORDS_MAX = SEPA_NAME_SIZE / 2 + 1 };
 
-/* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
- * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty
- * if there is no such word. */
-static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAME_SIZE + 1])
+/* Banks drop middle names, and people write initials. */
+enum shortening { WHOLE_NAME, WORD_OMITTED, WORD_ABBREVIATED };
+
+/* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". The shortening applies to the word at
+ * `index`. The result is empty if there is no such word, or if fewer than two would remain. */
+static struct bytes name_key(const char *name, enum shortening shortening, size_t index,
+                             char ret[SEPA_NAME_SIZE + 1])
 {
     char plain[SEPA_NAME_SIZE];
-    const char *words[WORDS_MAX];
+    char *words[WORDS_MAX];
     size_t count = 0;
     size_t size = 0;
     (void)sepa_text(name, plain, sizeof plain);
@@ -31,11 +34,14 @@ static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAM
             words[count++] = at;
         }
     }
-    if (omitted < WORDS_MAX) {
-        if (count < 3 || omitted >= count) {
-            return bytes_of(ret, 0);
-        }
-        words[omitted] = words[--count];
+    const size_t count_min = shortening == WORD_OMITTED ? 3 : 2;
+    if (shortening != WHOLE_NAME && (count < count_min || index >= count)) {
+        return bytes_of(ret, 0);
+    }
+    if (shortening == WORD_OMITTED) {
+        words[index] = words[--count];
+    } else if (shortening == WORD_ABBREVIATED) {
+        words[index][1] = '\0';
     }
     qsort((void *)words, count, sizeof *words, compare_texts);
     for (size_t i = 0; i < count; i++) {
@@ -81,9 +87,12 @@ static void suggest_by_name(struct match *m, const struct match_contract *c,
                             const struct map *index, const char *name, const char *who)
 {
     char text[SEPA_NAME_SIZE + 1];
-    struct bytes key = name_key(name, WORDS_MAX, text);
-    for (size_t omitted = 0; key.size > 0; key = name_key(name, omitted++, text)) {
-        suggest_to_all(m, c, map_get(index, key), who);
+    suggest_to_all(m, c, map_get(index, name_key(name, WHOLE_NAME, 0, text)), who);
+    for (enum shortening how = WORD_OMITTED; how <= WORD_ABBREVIATED; how++) {
+        struct bytes key = name_key(name, how, 0, text);
+        for (size_t word = 1; key.size > 0; key = name_key(name, how, word++, text)) {
+            suggest_to_all(m, c, map_get(index, key), who);
+        }
     }
 }
 
@@ -127,7 +136,7 @@ static void index_names_in_text(struct match *m, struct map *index, struct match
         const char *second = strchr(first, ' ') + 1;
         const size_t size = (size_t)(second - first) + strcspn(second, " ");
         (void)snprintf(pair, sizeof pair, "%.*s", (int)size, first);
-        index_waiting(m, index, name_key(pair, WORDS_MAX, key), item);
+        index_waiting(m, index, name_key(pair, WHOLE_NAME, 0, key), item);
         first = second;
     }
 }
@@ -153,7 +162,7 @@ void match_likely_mark(struct match *m)
             index_names_in_text(m, &by_name, item);
         }
         index_waiting(m, &by_iban, bytes_text(item->payment->iban), item);
-        index_waiting(m, &by_name, name_key(item->payment->name, WORDS_MAX, key), item);
+        index_waiting(m, &by_name, name_key(item->payment->name, WHOLE_NAME, 0, key), item);
     }
     for (size_t i = 0; i < m->contract_count && by_iban.count > 0; i++) {
         suggest_holders(m, &m->contracts[i], &by_iban, false);

@@ -213,7 +213,8 @@ struct match_order *match_find_returned(struct match *m, struct match_item *item
         }
     }
     if (found == NULL) {
-        item->why = "it is a return, and has neither the id nor the amount of a booked order";
+        item->why =
+            "it is a return, and has neither the id of a booked order, nor its party and amount";
     } else if (rival != NULL) {
         item->why = arena_printf(&m->arena, "it may return the order %s of %s, or %s of %s",
                                  found->id, found->who, rival->id, rival->who);

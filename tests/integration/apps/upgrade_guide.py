@@ -53,6 +53,10 @@ def story_without_gateways(bench, managers):
 
         found = configure_gateway = invite = link = ignore
 
+        def run(self, *words, **options):
+            """As the changelog asks of a script."""
+            return super().run(*(word for word in words if word != "--strict"), **options)
+
         def submit(self, signers, contract, event, /, **arguments):
             reply = super().submit(signers, contract, event, **arguments)
             self.facts[event] = {"arguments": arguments, "reply": reply}  # the latest of each

@@ -117,6 +117,16 @@ static struct bank_obstacle waiting(struct bank_export *x, const char *ref, cons
                             ref, holder)};
 }
 
+static struct bank_obstacle anonymous(struct bank_export *x)
+{
+    return (struct bank_obstacle){
+        .cause = CAUSE_WAITING,
+        .why = arena_printf(&x->tables->arena,
+                            "the line %s does not show whose it is, and may be her payment or "
+                            "objection; import its statement again, or assign or skip it",
+                            x->doubts.anonymous_line)};
+}
+
 static struct bank_obstacle gap(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
@@ -175,6 +185,9 @@ struct bank_obstacle bank_doubts_obstacle(struct bank_export *x, const struct ma
     }
     if (line != NULL && !bank_export_names(&x->options->release, order)) {
         return waiting(x, line, order->holder);
+    }
+    if (collects && d->anonymous_line != NULL) {
+        return anonymous(x);
     }
     if (json_object_get(d->set_offs, order->who) != NULL) {
         return unbooked_receipt(x);

@@ -10,9 +10,10 @@ struct bank_export;
 
 struct bank_doubts {
     struct bank_outdated outdated;
-    json_t *lost[2];  /* for transfers and debits, by `who`: her batch that a recovery has lost */
-    json_t *waiting;  /* by holder or `who`: a waiting line that names her */
-    int64_t gap;      /* between the statements, unless it is skipped */
+    json_t *lost[2]; /* for transfers and debits, by `who`: her batch that a recovery has lost */
+    json_t *waiting; /* by holder or `who`: a waiting line that names her */
+    const char *anonymous_line; /* it waits, and may be anybody's; or NULL */
+    int64_t gap;                /* between the statements, unless it is skipped */
     json_t *set_offs; /* by `who`: the cents of a set-off that waits for unbooked receipts */
     json_t *lowered;  /* by caregiver: the excess in her transfer, as "AMOUNT for claim ID" */
 };

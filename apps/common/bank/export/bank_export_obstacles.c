@@ -137,6 +137,9 @@ err bank_export_find_waiting(struct bank_export *x)
         if (!is_outgoing) {
             name_list_add(&x->unbooked_receipts, ref, &b->arena);
         }
+        if (json_get_bool(one, "anonymous")) {
+            x->doubts.anonymous_line = arena_text(&b->arena, bytes_text(ref));
+        }
         JSON_EACH (who, json_object_get(one, "named")) {
             json_object_set_new(x->doubts.waiting, json_string_value(who), json_string(ref));
             json_object_set_new(is_outgoing ? paid : NULL, json_string_value(who),

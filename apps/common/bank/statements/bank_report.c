@@ -355,7 +355,8 @@ static bool report_problems(struct report *u)
     const bool has_strays = json_array_size(list_of(u, "ledger_only")) > 0;
     if (lines_has_gap(s)) {
         report_error("the lines from %s to %s lack %s of the bank's balance, so no direct debit is "
-                     "ordered; import the missing statement or, if there is none, give --skip gap",
+                     "ordered; import the missing statement together with those before and after "
+                     "it or, if there is none, give --skip gap",
                      bank_tables_day(b, s->opening.day + 1), bank_tables_day(b, s->closing.day),
                      bank_tables_amount(b, s->gap));
     }

@@ -148,14 +148,26 @@ json_t *bank_waiting_item(struct bank_tables *b, const struct match_item *item)
     return element(b, bank_tables_day(b, item->line->day), item->line->details.file, payment, part);
 }
 
+/* Its fee may wait alone. */
+static bool is_returned_debit(const json_t *payment, const json_t *part)
+{
+    const int64_t cents = json_get_int(part, "cents");
+    return json_get_bool(payment, "returned") && cents < 0 &&
+           cents == json_get_int(payment, "cents");
+}
+
 static void add_parts(struct bank_tables *b, const json_t *statement, const json_t *entry,
                       json_t *list)
 {
     JSON_EACH (payment, json_object_get(entry, "payments")) {
         JSON_EACH (part, json_object_get(payment, "open")) {
-            json_array_append_new(list,
-                                  element(b, json_get_text(entry, "day"),
-                                          json_get_text_or_null(statement, "file"), payment, part));
+            json_t *one = element(b, json_get_text(entry, "day"),
+                                  json_get_text_or_null(statement, "file"), payment, part);
+            if (is_returned_debit(payment, part) &&
+                json_array_size(json_object_get(part, "named")) == 0) {
+                json_object_set_new(one, "anonymous", json_true());
+            }
+            json_array_append_new(list, one);
         }
     }
 }
@@ -280,9 +292,13 @@ static void add_line(struct bank_tables *b, const struct bank_line *line, const 
         s == NULL ? "this directory has no details of it; import its statement again to see them"
                   : "its assignment was not recorded; `concordat bank import` tries again",
         "named", named);
-    json_array_append_new(
-        list, element(b, bank_tables_day(b, line->day), NULL,
-                      json_array_size(payments) == 1 ? json_array_get(payments, 0) : NULL, part));
+    json_t *one =
+        element(b, bank_tables_day(b, line->day), NULL,
+                json_array_size(payments) == 1 ? json_array_get(payments, 0) : NULL, part);
+    if (s == NULL) {
+        json_object_set_new(one, "anonymous", json_true());
+    }
+    json_array_append_new(list, one);
 }
 
 json_t *bank_waiting_list(const struct bank_waiting *w, struct bank_tables *b)

@@ -212,6 +212,20 @@ def waiting_line(o: Office) -> None:
     o.book(f"--assign={ref}=lea")
 
 
+def anonymous_lines(o: Office) -> None:
+    o.charge(kim=5)
+    back = o.bank.give_back(Payment(1234), o.next_day(), "MD06").ref
+    o.book(o.statement(), code=1)
+    equal(ordered(o.planned(code=1)), {"max": -2500}, "a return that names nobody stops all debits")
+    ref = o.bank.receive(o.next_day(), 500, STRANGER).ref
+    o.book(o.statement(), f"--skip={back}", code=1)
+    equal(ordered(o.planned()), {"kim": 500, "max": -2500}, "a stranger's payment stops none")
+    next(Path(o.bench.lab.path("directory")).rglob("bank-kept.json")).unlink()
+    equal(ordered(o.planned(code=1)), {"max": -2500},
+          "unless it lacks its details, as after an interrupted import")
+    o.book(f"--assign={ref}=kim")
+
+
 def notification(o: Office) -> None:
     o.charge(kim=11, lea=12)
     payments = [Payment(1100, o.ibans["kim"]), Payment(1200, o.ibans["lea"])]
@@ -291,7 +305,7 @@ def main(bench: Any, _args: object) -> None:
     return_in_two_formats(o, first["eve"], second["eve"])
     returns_in_a_table(o, first["fay"], first["gus"], second["gus"])
     for case in (change_of_format, swapped_dates, parts_of_a_day, missing_statement, waiting_line,
-                 notification, simultaneous_imports, other_directory):
+                 anonymous_lines, notification, simultaneous_imports, other_directory):
         case(o)
 
 

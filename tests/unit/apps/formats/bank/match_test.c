@@ -82,6 +82,7 @@ static void shortened_numbers_and_names_only_suggest(void **state)
         {FROM(DEBTOR(ZOE) TEXT("2027-0005")), "c02"},
         {FROM(DEBTOR(ZOE) TEXT("RE 2027-5")), "c02"},
         {FROM(TAG(RltdPties, TAG(Dbtr, TAG(Nm, "ARBOR, Ann")))), "c01"},
+        {FROM(TAG(RltdPties, TAG(Dbtr, TAG(Nm, "A. Arbor")))), "c01"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         begin(state);
@@ -103,6 +104,7 @@ static void a_payment_for_several_names_them_all(void **state)
     static const char *const ENTRIES[] = {
         "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("RE-2027-0005 RE-2027-0105")),
         "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("RE-2027-0005 + 0105")),
+        "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("RE-2027-0005/105")),
         "17 17 CREDIT01 " ONE(DEBTOR(ZOE) TEXT("c02 and c03"))};
     for (size_t i = 0; i < sizeof ENTRIES / sizeof *ENTRIES; i++) {
         begin(state);
