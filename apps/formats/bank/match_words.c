@@ -90,6 +90,15 @@ static bool is_in_split(const struct share *s, const struct match_word *w)
     return false;
 }
 
+static bool has_order_in(struct match *m, const struct share *s, const char *batch)
+{
+    const struct order_link *l = shares_orders_of(m, s->booked->booking.who);
+    while (l != NULL && (l->order->cents != s->cents || strcmp(l->order->batch, batch) != 0)) {
+        l = l->next;
+    }
+    return l != NULL;
+}
+
 /* An order that was not open is booked as its party's own payment. */
 static bool is_of_named_order(struct match *m, const struct share *s, const char *name)
 {
@@ -107,7 +116,8 @@ static bool is_of_named_order(struct match *m, const struct share *s, const char
     }
     const struct batch *batch = batch_named(m, name);
     return batch != NULL && batch->open_cents == 0 && s->booked->return_of == NULL &&
-           (share_place_of(s->ref).part > 0 || s->line->details.is_itemized);
+           (share_place_of(s->ref).part > 0 || s->line->details.is_itemized) &&
+           has_order_in(m, s, name);
 }
 
 static bool agrees(struct match *m, const struct share *s, const struct match_word *w)

@@ -70,6 +70,11 @@ class Books:
 
     # ---- right and wrong ----
 
+    def is_awaited(self, order: str) -> bool:
+        """Its credit waits for the take-back, so the return of an equal debit does not do."""
+        credit = self.line_of(order)
+        return credit is not None and any("takes it back" in item["why"] for item in credit.waiting)
+
     def fits(self, booking: Booking, share: Share) -> bool:
         """A rejected order and its take-back are set aside, or are a payment and its return."""
         if booking.cents != share.cents:
@@ -81,7 +86,8 @@ class Books:
         if share.kind in (PAYMENT, FEE):
             return booking.what in OF_PARTIES
         if share.kind == RETURN:
-            any_order = self.equal_debits_are_one and share.cents < 0
+            any_order = (self.equal_debits_are_one and share.cents < 0
+                         and not self.is_awaited(share.order))
             return booking.what == "returned" and (any_order or booking.order in ("", share.order))
         return (booking.what in OF_ORDERS and booking.order == share.order
                 or booking.what in OF_PARTIES and share.order in self.failed)

@@ -6,6 +6,7 @@
 #include "apps/common/bank/statements/bank_excess.h"
 #include "apps/common/bank/statements/bank_late.h"
 #include "apps/common/bank/statements/bank_waiting.h"
+#include "apps/formats/bank/returns.h"
 #include "apps/formats/bank/shares.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
@@ -105,6 +106,11 @@ static const char *explain_refusal(struct report *u, const struct match_step *s)
                             match_bare(m, open->who), s->refusal);
     }
     const bool may_be_own = s->action == MATCH_BOOK && s->booking.cents < 0 && s->order == NULL;
+    if (may_be_own && return_is_claimed(s->item->payment)) {
+        return arena_printf(a,
+                            "%s has no booked order of this amount that could have come back (%s)",
+                            s->booking.who, s->refusal);
+    }
     return hint != NULL && may_be_own ? arena_printf(a, "%s; %s", s->refusal, hint) : s->refusal;
 }
 

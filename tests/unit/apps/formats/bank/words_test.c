@@ -94,6 +94,18 @@ static void a_batch_takes_an_order_that_has_become_open_since(void **state)
     assert_int_equal(office_total(&office, "c01"), 1000);
 }
 
+static void a_batch_takes_back_a_share_whose_order_was_withdrawn_since(void **state)
+{
+    assert_import(CAMT(17, 17, 0, DEBITS), COLLECTED);
+    assign("BATCH001#2", "c03");
+    (void)import(NULL);
+    office.orders[DD1_2].state = MATCH_WITHDRAWN;
+    assign("BATCH001", "DD1");
+    (void)import(NULL);
+    assert_int_equal(office_total(&office, "c02"), 2000);
+    assert_int_equal(office_total(&office, "c03"), 0);
+}
+
 static void parts_are_decided_alone(void **state)
 {
     assert_import(CAMT(17, 18, 0, DEBITS,
@@ -271,6 +283,7 @@ int main(void)
         cmocka_unit_test_setup(a_party_gets_the_order_that_the_bank_shows, begin),
         cmocka_unit_test_setup(an_order_that_was_booked_by_mistake_is_open_again, begin),
         cmocka_unit_test_setup(a_batch_takes_an_order_that_has_become_open_since, begin),
+        cmocka_unit_test_setup(a_batch_takes_back_a_share_whose_order_was_withdrawn_since, begin),
         cmocka_unit_test_setup(parts_are_decided_alone, begin),
         cmocka_unit_test_setup(an_itemized_line_is_decided_as_a_whole, begin),
         cmocka_unit_test_setup(the_fee_in_a_return_is_decided_alone, begin),
