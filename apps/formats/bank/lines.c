@@ -460,7 +460,7 @@ static bool take_over(struct recording *r)
         }
         take_day(lines_of(a->lines, day), lines_of(d->rows, day), &r->fresh);
     }
-    compare_days(r, later(a->state.first_day, a->floor), seam);
+    compare_days(r, a->floor, seam);
     a->state.since = later(seam, last) + 1;
     take_all(r, lines_between(d->rows, a->state.since, d->last));
     cut_balances(r, a->state.since);
@@ -566,9 +566,7 @@ static bool record_same_source(struct recording *r, int32_t first, int32_t repla
     const int32_t reach = first < s->since ? r->account->floor : first;
     const int32_t cut = replace_from == NO_DAY ? INT32_MAX : later(replace_from, reach);
     const int32_t counted = later(first, s->since);
-    /* An overlap may reach back before the first statement that was ever imported. */
-    compare_days(r, d->last >= s->since ? later(first, s->first_day) : first,
-                 earlier(earlier(counted, cut) - 1, d->last));
+    compare_days(r, first, earlier(earlier(counted, cut) - 1, d->last));
     if (!count_days(r, counted, earlier(cut - 1, d->last))) {
         return false;
     }
