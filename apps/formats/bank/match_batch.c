@@ -19,19 +19,30 @@ static bool fits(const struct match_item *item, struct batch *b, int64_t execute
            batches_is_rejected_sum(b, item->cents - executed);
 }
 
+/* The number of batches that the item fits, and one of them. */
+static size_t find_batches(struct match *m, const struct match_item *item, bool must_be_open,
+                           struct batch **ret)
+{
+    size_t count = 0;
+    for (struct batch *b = m->batches + batches_due_from(m, item->line->day - NEAR_DAYS);
+         b < m->batches + m->batch_count && match_is_near_due(b->first, item->line->day); b++) {
+        if ((b->open_cents != 0 || !must_be_open) && fits(item, b, b->open_cents)) {
+            *ret = b;
+            count++;
+        }
+    }
+    return count;
+}
+
+/* An open batch comes first, since it may be the replacement of the rejected one. */
 struct batch *match_find_batch(struct match *m, const struct match_item *item)
 {
     struct batch *found = NULL;
-    for (struct batch *b = m->batches + batches_due_from(m, item->line->day - NEAR_DAYS);
-         b < m->batches + m->batch_count && match_is_near_due(b->first, item->line->day); b++) {
-        if ((b->open_cents != 0 || item->is_rest) && fits(item, b, b->open_cents)) {
-            if (found != NULL) {
-                return NULL;
-            }
-            found = b;
-        }
+    size_t count = find_batches(m, item, !item->is_rest, &found);
+    if (count == 0 && item->payment->ordered) {
+        count = find_batches(m, item, false, &found);
     }
-    return found;
+    return count == 1 ? found : NULL;
 }
 
 /* An interrupted import may have booked some. */

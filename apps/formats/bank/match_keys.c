@@ -336,7 +336,7 @@ static const char *suggest_by_amount(struct match *m, const struct match_item *i
     const struct match_order *found = NULL;
     if (!return_is_claimed(p)) {
         const struct batch *batch = p->iban[0] == '\0' ? match_find_batch(m, item) : NULL;
-        return batch != NULL ? batch->first->batch : NULL;
+        return batch != NULL && batch->open_cents != 0 ? batch->first->batch : NULL;
     }
     for (const struct order_link *l = orders_named_by(m, p); l != NULL; l = l->next) {
         const struct booked *b = shares_booking_of(m, l->order);

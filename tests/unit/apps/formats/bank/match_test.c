@@ -280,6 +280,14 @@ static void a_net_batch_lacks_its_rejected_orders(void **state)
     assert_import(ALONE("17 20 BATCH001 " CODE("IDDT", "ESDD")), "BATCH001#2 c02 2000 DD1-2;");
 }
 
+static void a_wholly_rejected_batch_needs_no_id(void **state)
+{
+    reject(DD1_1, "AM04");
+    reject(DD1_2, "AM04");
+    assert_import(CAMT(17, 17, 0, "17 10 BATCH001 " CODE("IDDT", "ESDD")), "left BATCH001 1000;");
+    assert_import(CAMT(18, 18, 10, TAKE_BACK(18)), CANCELLED);
+}
+
 static void a_gross_batch_and_its_take_back_wait_for_each_other(void **state)
 {
     reject(DD1_1, "AM04");
@@ -449,6 +457,7 @@ int main(void)
         cmocka_unit_test_setup(a_batch_may_have_its_withdrawn_orders, begin),
         cmocka_unit_test_setup(a_file_that_was_sent_twice_waits, begin),
         cmocka_unit_test_setup(a_net_batch_lacks_its_rejected_orders, begin),
+        cmocka_unit_test_setup(a_wholly_rejected_batch_needs_no_id, begin),
         cmocka_unit_test_setup(a_gross_batch_and_its_take_back_wait_for_each_other, begin),
         cmocka_unit_test_setup(a_take_back_does_not_return_her_own_transfer, begin),
         cmocka_unit_test_setup(a_bank_may_treat_rejected_orders_differently, begin),
