@@ -454,7 +454,13 @@ static bool take_over(struct recording *r)
     }
     for (int32_t day = next_day(a->lines, d->rows, seam + 1); day <= last;
          day = next_day(a->lines, d->rows, day + 1)) {
-        if (!has_same_amounts(lines_of(a->lines, day), lines_of(d->rows, day))) {
+        const bool differs = !has_same_amounts(lines_of(a->lines, day), lines_of(d->rows, day));
+        const bool by_balances = d->has_balances && a->state.has_balances;
+        if (differs && !by_balances && day < d->first + (LINE_WEEK / 2)) {
+            /* The new source may date the line before the file's first day. */
+            return fail(r, LINE_NO_SEAM, d->first, NO_DAY);
+        }
+        if (differs) {
             /* Equal amounts may have swapped days before. */
             return fail(r, LINE_DAY_DIFFERS, day, later(seam + 1, day - LINE_WEEK));
         }
@@ -588,6 +594,7 @@ static bool record(struct recording *r, int32_t replace_from)
         const int32_t cut = later(replace_from, a->floor);
         cut_balances(r, cut);
         replace_days(r, cut, CIVIL_DAY_MAX); /* an account has one source at a time */
+        compare_days(r, first, cut - 1);
         a->state.since = cut;
     } else if (d->last > last_line_day(a)) {
         is_recorded = take_over(r);

@@ -388,7 +388,11 @@ void match_describe(struct match *m, struct match_item *item)
     match_payer_each_named(m, p,
                            &(struct name_visitor){add_named_in_text, &(struct naming){m, item}});
     for (size_t i = 0; i < MATCH_LIKELY_MAX && item->likely[i] != NULL; i++) {
+        const struct order_link *orders = shares_orders_of(m, item->likely[i]);
         add_named(m, item, match_bare(m, item->likely[i]));
+        if (orders != NULL) { /* money for one bill may be set off against the payer's others */
+            add_named(m, item, orders->order->holder);
+        }
     }
     if (item->suggestion == NULL && o == NULL && !item->is_undecided) {
         item->suggestion = suggest_by_amount(m, item);

@@ -55,6 +55,7 @@ class Books:
         """`failed` has the ids of the orders that the bank does not carry out."""
         self.failed, self.equal_debits_are_one = failed, equal_debits_are_one
         self.lines: dict[str, Line] = {}
+        self.rejected: set[str] = set()  # by the status reports that were imported
         self.skipped_orders: set[str] = set()  # rejected ones, both of whose lines she skips
 
     def shares(self) -> set[Share]:
@@ -90,7 +91,7 @@ class Books:
                          and not self.is_awaited(share.order))
             return booking.what == "returned" and (any_order or booking.order in ("", share.order))
         return (booking.what in OF_ORDERS and booking.order == share.order
-                or booking.what in OF_PARTIES and share.order in self.failed)
+                or booking.what in OF_PARTIES and share.order in self.rejected)
 
     def is_to_be_skipped(self, line: Line) -> bool:
         return line.row.kind == UNRELATED or all(share.order in self.skipped_orders

@@ -59,6 +59,7 @@ class Desk:
         else:
             self.bank.counts["lines struck"] += len(report["struck"])
             self.auditor.reports += reports
+            self.auditor.books.rejected.update(*(one.rejected for one in reports))
             self.auditor.check_import(report, download.rows if download else (), ())
         return report
 

@@ -87,7 +87,8 @@ class Auditor:
             self.fail(KEPT, line)
 
     def check_key(self, line: Line, booking: Booking) -> None:
-        """Only a transfer can mislead: its sender may pay for somebody else."""
+        """A transfer can mislead, since its sender may pay for somebody else. So can the total of
+        a batch, once she has given one of its orders to another line."""
         party, row = self.office.party_of(booking.who), line.row
         is_hers = any((self.office.party_of(share.who), share.cents) == (party, booking.cents)
                       for share in row.shares)
@@ -99,7 +100,10 @@ class Auditor:
                 for share in row.shares):
             self.fail(NEVER_PAID, line)
         self.bank.counts[MISLED] += is_misled
-        self.require(is_hers or is_misled, KEYS, line)
+        orders = {share.order for share in row.shares} - {""}
+        lacks_order = any(wrong.order in orders for other in self.books.lines.values()
+                          if other is not line for wrong in self.books.wrong_bookings(other))
+        self.require(is_hers or is_misled or lacks_order, KEYS, line)
 
     def check_balances(self, download: Download | None, now: datetime) -> None:
         """`download` is the latest, if the account has its source."""

@@ -52,6 +52,15 @@ static void a_daily_statement_may_have_earlier_and_later_value_dates(void **stat
     assert_totals(1200, 800);
 }
 
+static void another_source_may_date_the_first_line_before_its_file(void **state)
+{
+    assert_recorded(CSV(ROW("10", "5", "c01") ROW("12", "7", "c02")), 2);
+    assert_conflict(CAMT(10, 20, 5, "12 7 - " BY("c02")), LINE_NO_SEAM, 11);
+    replace_from(AUGUST(10));
+    (void)import(CAMT(3, 20, 0, "9 5 - " BY("c01"), "12 7 - " BY("c02")));
+    assert_int_equal(office.result.unknown, 1);
+}
+
 static void overlapping_files_may_come_in_any_order(void **state)
 {
     const char *const files[] = {CAMT(2, 4, 0, "2 5 - " BY("c01"), "4 5 - " BY("c02")),
@@ -490,6 +499,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup(equal_rows_are_counted, begin),
         cmocka_unit_test_setup(a_daily_statement_may_have_earlier_and_later_value_dates, begin),
+        cmocka_unit_test_setup(another_source_may_date_the_first_line_before_its_file, begin),
         cmocka_unit_test_setup(overlapping_files_may_come_in_any_order, begin),
         cmocka_unit_test_setup(rewritten_texts_and_references_are_known, begin),
         cmocka_unit_test_setup(a_rewritten_text_may_identify_a_waiting_line, begin),
