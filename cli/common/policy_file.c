@@ -91,7 +91,7 @@ err policy_file_check_sensitive(const struct rules_policy *policy, bool access_c
             policy->statements[i]->kind == POLICY_SECRET) {
             return err_fail(reterr, ERR_DENIED,
                             "%.*s holds sensitive data (%.*s), and strict reads are off, so %s "
-                            "could read it; first run `concordat proposal new action "
+                            "can read it; to end that, run `concordat proposal new action "
                             "setting_change --arg name=strict_reads --arg value=true`",
                             BYTES_ARG(policy->program->facts.contract),
                             BYTES_ARG(policy->statements[i]->title), readers);

@@ -134,6 +134,17 @@ static bool begins_application(const struct rules_facts *f)
     return f->replaces == 0 && !bytes_has_prefix(f->contract, bytes_text("registry."));
 }
 
+static err check_sensitive(struct session *s, const struct rules_program *program,
+                           const struct rules_policy *policy, bool access_control)
+{
+    const err e = policy_file_check_sensitive(policy, access_control, &s->why);
+    if (failed(e) && !begins_application(rules_program_facts(program))) {
+        report_warning("%s", s->why.text);
+        return err_ok();
+    }
+    return e;
+}
+
 static err put_policy(struct session *s, const struct rules_program *program,
                       const struct policy_source *source, const struct status_reply *status,
                       struct buf *args)
@@ -146,8 +157,8 @@ static err put_policy(struct session *s, const struct rules_program *program,
         return already_printed(s);
     }
     err e = check_imports(s, policy, source);
-    if (!failed(e) && !status->strict_reads && begins_application(rules_program_facts(program))) {
-        e = policy_file_check_sensitive(policy, status->closed_books, &s->why);
+    if (!failed(e) && !status->strict_reads) {
+        e = check_sensitive(s, program, policy, status->closed_books);
     }
     policy_file_warn_retention(program, policy);
     if (source->kept.size == 0) {
