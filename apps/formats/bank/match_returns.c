@@ -43,14 +43,16 @@ static bool is_interchangeable(const struct match *m, const struct match_order *
     return o->cents > 0 && m->contracts[match_contract_of(m, o->who)].holders_pay;
 }
 
-/* An earlier return without an id may have taken this order's place. */
+/* Another return may have taken this order's place: one without an id, or one after a mistake. */
 static struct booked *find_equal_booking(struct match *m, const struct match_item *item,
                                          const struct match_order *o)
 {
     struct booked *found = NULL;
     for (const struct order_link *l = shares_orders_of(m, o->who); l != NULL; l = l->next) {
         struct booked *b = l->order->cents == o->cents ? standing_booking(m, l->order) : NULL;
-        if (b != NULL && b->booking.day <= item->line->day && is_interchangeable(m, o) &&
+        const bool is_in_time =
+            b != NULL && (b->booking.day <= item->line->day || item->is_decided);
+        if (is_in_time && is_interchangeable(m, o) &&
             (found == NULL || b->booking.day >= found->booking.day)) {
             found = b;
         }

@@ -141,6 +141,18 @@ static bool agrees(struct match *m, const struct share *s, const struct match_wo
     return strcmp(s->booked->booking.who, w->to) == 0 || is_of_named_order(m, s, w->to);
 }
 
+/* Her own transfer was taken for her direct debit, which the word makes open again. */
+static bool frees_order(const struct match_item *item, const struct share *s,
+                        const struct match_word *w)
+{
+    const struct camt_payment *p = item->payment;
+    const bool is_transfer = p->cents > 0 && p->mandate[0] == '\0' && p->end_to_end[0] == '\0' &&
+                             !p->ordered && !return_is_claimed(p);
+    const struct match_order *o = share_order(s);
+    return is_transfer && o != NULL && o->cents == p->cents && share_place_of(s->ref).part == 0 &&
+           w->to != NULL && strcmp(w->to, o->who) == 0;
+}
+
 /* Command lines are repeated. The fee in a return is no part of the decision on it, and neither is
  * the share of rejected orders in a batch. */
 static bool is_carried_out(struct match *m, const struct match_item *item,
@@ -155,7 +167,7 @@ static bool is_carried_out(struct match *m, const struct match_item *item,
         if (!share_is_within(s->ref, place_of(item))) {
             continue;
         }
-        if (agrees(m, s, w)) {
+        if (agrees(m, s, w) && !frees_order(item, s, w)) {
             const struct match_order *o = share_order(s);
             may_have_rest |= o != NULL ? s->cents != o->cents
                                        : s->booked != NULL && s->booked->return_of != NULL;

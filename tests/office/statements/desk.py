@@ -82,6 +82,9 @@ class Desk:
         self.auditor.check_import(report, (), options)
 
     def check_settled(self) -> None:
+        """A correction may have opened a rejected order again, which the orderer withdraws."""
+        if self.office.orderer is not self.office.booker:
+            self.office.orderer.run(*self.command(), codes=(0, 1))
         self.office.booker.run(*self.command())
 
     # ---- export ----

@@ -106,6 +106,15 @@ static void a_batch_takes_back_a_share_whose_order_was_withdrawn_since(void **st
     assert_int_equal(office_total(&office, "c03"), 0);
 }
 
+static void a_transfer_that_was_taken_for_her_order_frees_it(void **state)
+{
+    assign("CREDIT01", "DD1-1");
+    (void)import(CAMT(17, 17, 0, UNKNOWN));
+    assign("CREDIT01", "c01");
+    assert_import(NULL, "undo CREDIT01;CREDIT01#r1 c01 1000;");
+    assert_int_equal(office.orders[DD1_1].state, MATCH_OPEN);
+}
+
 static void parts_are_decided_alone(void **state)
 {
     assert_import(CAMT(17, 18, 0, DEBITS,
@@ -284,6 +293,7 @@ int main(void)
         cmocka_unit_test_setup(an_order_that_was_booked_by_mistake_is_open_again, begin),
         cmocka_unit_test_setup(a_batch_takes_an_order_that_has_become_open_since, begin),
         cmocka_unit_test_setup(a_batch_takes_back_a_share_whose_order_was_withdrawn_since, begin),
+        cmocka_unit_test_setup(a_transfer_that_was_taken_for_her_order_frees_it, begin),
         cmocka_unit_test_setup(parts_are_decided_alone, begin),
         cmocka_unit_test_setup(an_itemized_line_is_decided_as_a_whole, begin),
         cmocka_unit_test_setup(the_fee_in_a_return_is_decided_alone, begin),
