@@ -17,10 +17,10 @@ struct reader {
     char tag[4];
     char field[MT940_FIELD_MAX + 2]; /* each line ends in '\n' */
     size_t size;
-    bool has_account;  /* the statement has a :25: */
-    bool own_account;  /* statements of other accounts are skipped */
-    bool in_statement; /* between the opening and the closing balance */
-    bool in_entry;     /* `entry` and `payment` are not added yet */
+    bool has_account;      /* the statement has a :25: */
+    bool own_account;      /* statements of other accounts are skipped */
+    bool in_statement;     /* between the opening and the closing balance */
+    bool in_entry;         /* `entry` and `payment` are not added yet */
     bool has_booking_days; /* the entries have more than their value dates */
     bool stopped;
     struct camt_statement statement;
