@@ -144,7 +144,9 @@ class Decider:
         before = [dict(line.bookings) for line in due]
         self.counts[CORRECTED] += sum(map(self.books.is_wrong, {
             line.name: line for line in lines + in_the_way}.values()))
-        if len(in_the_way) > 1 or any(line not in lines for line in in_the_way):
+        is_same_party = any(booking.who == line.row.shares[0].who and line.row.kind == PAYMENT
+                            for line in in_the_way for booking in line.bookings.values())
+        if len(in_the_way) > 1 or is_same_party or any(line not in lines for line in in_the_way):
             self.counts[UNDONE_FIRST] += len(in_the_way)
             self.desk.decide({line.name: [f"--undo={line.name}"] for line in in_the_way})
         elif lines:
