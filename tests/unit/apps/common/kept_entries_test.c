@@ -12,7 +12,8 @@
 #include "apps/common/directory/kept_entries.h"
 #include "storage/dir.h"
 
-#define ENTRY(day) "{\"day\":\"" day "\",\"payments\":[{\"cents\":1}]}"
+#define ENTRY(day) "{\"day\":\"" day "\",\"payments\":[{\"cents\":1,\"open\":[{\"cents\":1}]}]}"
+#define ASSIGNED(day) "{\"day\":\"" day "\",\"payments\":[{\"cents\":1}]}"
 #define STATEMENT(entries) "{\"entries\":[" entries "]}"
 
 static struct folder folder;
@@ -47,17 +48,19 @@ static err prune(const char *floor)
     return e;
 }
 
-static void pruning_keeps_entries_and_their_decisions(void **state)
+static void pruning_keeps_waiting_entries_and_their_decisions(void **state)
 {
     json_t *file = NULL;
     put("{\"version\":1,\"decisions\":[{\"day\":\"2019-06-30\"},"
         "{\"day\":\"2019-12-31\"},{\"day\":\"2020-01-01\"}],"
-        "\"statements\":[" STATEMENT(ENTRY("2018-05-01")) "," STATEMENT(
+        "\"statements\":[" STATEMENT(ASSIGNED("2017-01-01") "," ENTRY("2018-05-01")) "," STATEMENT(
             ENTRY("2020-03-01") "," ENTRY("2019-12-31") "," ENTRY("2020-01-01")) "]}");
     assert_false(failed(prune("2020-01-01")));
     assert_false(failed(kept_entries_load(&folder, &file, &why)));
     assert_string_equal(kept_entries_oldest(file), "2018-05-01");
-    assert_int_equal(json_array_size(json_object_get(file, "statements")), 2);
+    const json_t *statements = json_object_get(file, "statements");
+    assert_int_equal(json_array_size(statements), 2);
+    assert_int_equal(json_array_size(json_object_get(json_array_get(statements, 0), "entries")), 1);
     assert_int_equal(json_array_size(json_object_get(file, "decisions")), 2);
     json_decref(file);
 }
@@ -169,11 +172,10 @@ static void an_erasure_replaces_only_the_ids_that_name_her(void **state)
     json_t *expected = json_pack("[{ss ss ss} {ss} {ss ss}]", "end_to_end", "erased", "batch",
                                  "erased", "message", "erased", "end_to_end", "2027-01-7", "iban",
                                  OTHER_IBAN, "end_to_end", "FAVRE-02");
-    const char *const layout = "{si s[] s[{s[{sO}]}]}";
-    json_t *file =
-        json_pack(layout, "version", 1, "decisions", "statements", "entries", "payments", payments);
-    json_t *erased =
-        json_pack(layout, "version", 1, "decisions", "statements", "entries", "payments", expected);
+    json_t *file = json_pack("{si s[] s[{s[{sO}]}]}", "version", 1, "decisions", "statements",
+                             "entries", "payments", payments);
+    json_t *erased = json_pack("{si s[] s[{s[{sO sb}]}]}", "version", 1, "decisions", "statements",
+                               "entries", "payments", expected, "may_be_forgotten", true);
     struct bank_identity identity = identity_of("Inès Favre");
     assert_false(failed(kept_entries_save(&folder, file, &why)));
     json_decref(file);
@@ -190,7 +192,7 @@ static void an_erasure_replaces_only_the_ids_that_name_her(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pruning_keeps_entries_and_their_decisions),
+        cmocka_unit_test(pruning_keeps_waiting_entries_and_their_decisions),
         cmocka_unit_test(a_later_version_is_not_overwritten),
         cmocka_unit_test(a_name_raises_a_doubt_and_proves_nothing),
         cmocka_unit_test(an_id_with_her_name_raises_a_doubt),
