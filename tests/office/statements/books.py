@@ -124,6 +124,14 @@ class Books:
                      for step in steps_of(report) if step["line"] == name)
         return shown + 10 * booked + 100 * (name == row.entry.ref)
 
+    def exchange_twins(self, rows: tuple[Row, ...]) -> None:
+        """Of two equal transfers, a line stands for the one that a new format leaves on its day."""
+        for line in self.lines.values():
+            twins = [row for row in rows if row.kind == PAYMENT
+                     and (row.day, row.payment) == (line.row.day, line.row.payment)]
+            if all(row.shares != line.row.shares for row in twins):
+                line.row = next((row for row in twins if self.lacks(row)), line.row)
+
     def add_lines(self, new: dict[str, Json], rows: tuple[Row, ...], report: Json) -> list[str]:
         """Finds the row of each line. Returns those for which no unrecorded row is left."""
         pairs = [(self.likeness(row, name, report), name, row)

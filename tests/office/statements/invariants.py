@@ -66,6 +66,8 @@ class Auditor:
         books, self.line_rows = self.books, self.read_lines()
         books.lines = {name: line for name, line in books.lines.items() if name in self.line_rows}
         new = {name: row for name, row in self.line_rows.items() if name not in books.lines}
+        if report["struck"]:
+            books.exchange_twins(rows)
         surplus = books.add_lines(new, rows, report)
         self.require(not surplus, ONCE, f"no unrecorded movement is left for {surplus}")
         books.follow(report)
@@ -73,7 +75,7 @@ class Auditor:
             self.check_line(line)
         for step in report["booked"]:
             if step["what"] != "undone" and step["line"] not in decided:
-                self.check_key(books.lines[step["line"]], Booking.of(step))
+                self.check_key(books.lines[step["line"]], Booking.of(step), bool(report["struck"]))
         for step in steps_of(report):
             if step["what"] == "unrelated":
                 self.require(step["line"] in decided, KEYS, step)
@@ -86,7 +88,7 @@ class Auditor:
         if not line.was_assigned and any("has no details" in item["why"] for item in line.waiting):
             self.fail(KEPT, line)
 
-    def check_key(self, line: Line, booking: Booking) -> None:
+    def check_key(self, line: Line, booking: Booking, replaces: bool) -> None:
         """A transfer can mislead, since its sender may pay for somebody else. So can the total of
         a batch, once she has given one of its orders to another line."""
         party, row = self.office.party_of(booking.who), line.row
@@ -95,7 +97,8 @@ class Auditor:
         is_sender = NAMES.get(party) == row.payment.name or booking.who in row.payment.text
         is_misled = not is_hers and row.kind == PAYMENT and is_sender and not booking.order
         rejected = {order for report in self.reports for order in report.rejected}
-        if booking.what != "returned" and any(
+        # An order that was booked when its report came is booked again, and then returned.
+        if booking.what != "returned" and not replaces and any(
                 share.order in rejected and (share.kind, share.who) == (ORDER, booking.who)
                 for share in row.shares):
             self.fail(NEVER_PAID, line)
