@@ -81,7 +81,7 @@ class Books:
         if booking.cents != share.cents:
             return False
         if booking.what == "rejected":
-            return share.order in self.failed
+            return share.order in self.failed and booking.order in ("", share.order)
         if booking.who != share.who:
             return False
         if share.kind in (PAYMENT, FEE):
