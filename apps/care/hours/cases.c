@@ -354,6 +354,16 @@ static void on_proposal(void *proposals, struct table_row *row)
     json_set_int(proposals, field_text(row, "id"), field_int(row, "no"));
 }
 
+/* Of a row of `draft` or `care_given`; NULL if it has none. */
+static const json_t *hold_kinds(struct cases *c, const struct table_row *row)
+{
+    json_t *kinds = json_object_get(row->fields, "kinds");
+    if (kinds != NULL) {
+        json_array_append(c->held, kinds);
+    }
+    return kinds;
+}
+
 static void on_draft(void *ctx, struct table_row *row)
 {
     struct cases *c = ctx;
@@ -361,6 +371,7 @@ static void on_draft(void *ctx, struct table_row *row)
     *draft = (struct case_draft){.budget = copy_text(c->arena, row, "budget"),
                                  .after = field_money(row, "after"),
                                  .is_recalculated = field_has(row, "causes")};
+    draft->kinds = hold_kinds(c, row);
     map_put(&c->drafts, bytes_text(field_text(row, "id")), draft);
 }
 
@@ -414,6 +425,7 @@ static void on_day(void *ctx, struct table_row *row)
         const struct bytes code = session_text(json_string_value(json_array_get(despite, i)));
         const bool is_hours = bytes_equal(code, bytes_text("R11"));
         d->despite_hours |= is_hours;
+        d->despite_rate |= bytes_equal(code, bytes_text("R09"));
         d->despite_fault |= !is_hours && !bytes_equal(code, bytes_text("R19"));
     }
 }
@@ -431,6 +443,42 @@ static void on_reason(void *claim, struct table_row *row)
     case_claim_add_reason(claim, field_text(row, "code"), row);
 }
 
+/* A day's first part has all its minutes, including those of its further parts. */
+static void add_kinds(struct cases *c, struct case_days *days, const json_t *parts)
+{
+    for (size_t i = 0; i < days->count; i++) {
+        struct case_day *d = &days->items[i];
+        const char *first = NULL;
+        JSON_EACH (fields, parts) {
+            struct table_row part = {.json = fields, .fields = fields};
+            if (field_day(&part, "day") != d->day) {
+                continue;
+            }
+            const char *kind = field_text(&part, "care");
+            const json_int_t minutes = field_int(&part, "minutes");
+            if (first == NULL) {
+                first = kind;
+                d->kinds = json_object();
+                json_array_append_new(c->held, d->kinds);
+            } else {
+                json_set_int(d->kinds, first, json_get_int(d->kinds, first) - minutes);
+            }
+            json_set_int(d->kinds, kind, json_get_int(d->kinds, kind) + minutes);
+        }
+    }
+}
+
+struct loading_kinds {
+    struct cases *cases;
+    struct case_days *days;
+};
+
+static void on_care_given(void *ctx, struct table_row *row)
+{
+    const struct loading_kinds *l = ctx;
+    add_kinds(l->cases, l->days, json_object_get(row->fields, "kinds"));
+}
+
 err cases_load_days(struct cases *c, struct case_claim *claim)
 {
     if (claim->days.items != NULL) {
@@ -438,11 +486,14 @@ err cases_load_days(struct cases *c, struct case_claim *claim)
     }
     claim->days.items = arena_new(c->arena, CLAIM_DAYS_MAX, sizeof *claim->days.items);
     TRY(cases_scan(c, "line", claim->id, &(struct loading_days){c->arena, &claim->days}, on_day));
+    TRY(cases_scan(c, "care_given", claim->id, &(struct loading_kinds){c, &claim->days},
+                   on_care_given));
     if (claim->draft != NULL) {
         struct case_days *drafted = &claim->draft->days;
         drafted->items = arena_new(c->arena, CLAIM_DAYS_MAX, sizeof *drafted->items);
         TRY(cases_scan(c, "draft_line", claim->id, &(struct loading_days){c->arena, drafted},
                        on_day));
+        add_kinds(c, drafted, claim->draft->kinds);
     }
     if (claim->paid < claim->claimed) {
         TRY(cases_scan(c, "reason", claim->id, claim, on_reason));

@@ -29,6 +29,9 @@ struct case_budget {
     bool pays_in_part;    /* if it is short for a claim */
 };
 
+/* What the file that is imported says of a recorded day. */
+enum day_in_file { DAY_NOT_NAMED, DAY_STATED, DAY_REMOVED };
+
 struct case_day {
     int32_t day;
     int64_t filed, minutes, rate; /* minutes: those that count; rate: as asked */
@@ -37,8 +40,10 @@ struct case_day {
     const char *code;             /* why they were cut, or "" */
     bool despite_fault;           /* a code other than R11 and R19 was known when it was decided */
     bool despite_hours;           /* R11 was */
+    bool despite_rate;            /* R09 was */
     bool has_limit;               /* officers have limited its minutes */
-    json_t *kinds;                /* of a timesheet: minutes by kind of care */
+    json_t *kinds;                /* minutes by kind of care; NULL if they are not recorded */
+    enum day_in_file in_file;
 };
 
 struct case_days {
@@ -51,6 +56,7 @@ struct case_draft {
     const char *budget;
     int64_t after;
     bool is_recalculated;
+    const json_t *kinds;   /* the contract's list of parts, or NULL */
     struct case_days days; /* loaded with those of its claim */
 };
 
@@ -129,7 +135,7 @@ struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
 /* Adds the timesheets and claims of the known agreements. */
 err cases_load_claims(struct cases *c) ERR_MUST_USE;
 
-/* Loads the claim's days and reasons, once. */
+/* Loads the claim's days, their kinds of care and its reasons, once. */
 err cases_load_days(struct cases *c, struct case_claim *claim) ERR_MUST_USE;
 
 err cases_next_correction(struct cases *c, const struct case_claim *claim,

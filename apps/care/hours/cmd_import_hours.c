@@ -80,7 +80,6 @@ static err read_file(struct import *m)
     const struct list_import_options notation = {.dates = given_value(s->given, "dates"),
                                                  .decimal = given_value(s->given, "decimal")};
     struct visits_options options = {.columns = columns.items,
-                                     .keeps_cancelled = given_has(s->given, "correct"),
                                      .unit = time_stated_in(session_text(unit)),
                                      .zone =
                                          contract_zone(law_today(&m->scheme.parts[SCHEME_CARE]))};
@@ -277,7 +276,8 @@ const struct command CARE_IMPORT_HOURS = {
     "`concordat care confirm`.\n\n"
     "Nothing is sent if a row is wrong (exit code 2). A period that the contract refuses\n"
     "is left out (1), and the others are sent. Importing the file again changes nothing.\n"
-    "A month that differs from the ledger is named (1), and needs --replace or --correct.\n\n"
+    "A file changes only the days that it names, and 0 hours remove one. A changed day, or\n"
+    "a new one in a decided month, is named (1), and needs --replace or --correct.\n\n"
     "With --handed-over, an officer enters the timesheets that their clients have not\n"
     "filed. They count as received when they were handed over. A refused one is named\n"
     "(1), and the others are sent.",

@@ -343,9 +343,24 @@ static int compare_parts(const void *left, const void *right)
                                     : strcmp(a->kind, b->kind);
 }
 
-void care_day_sort_parts(struct care_day *d)
+static void sort_parts(struct care_day *d)
 {
     qsort(d->parts, d->part_count, sizeof *d->parts, compare_parts);
+}
+
+bool care_day_read_parts(struct care_day *d, const struct case_day *recorded)
+{
+    if (recorded->kinds == NULL || json_object_size(recorded->kinds) > CARE_KINDS_MAX) {
+        return false;
+    }
+    const char *kind;
+    const json_t *minutes;
+    json_object_foreach(recorded->kinds, kind, minutes)
+    {
+        d->parts[d->part_count++] = (struct care_part){kind, json_integer_value(minutes)};
+    }
+    sort_parts(d);
+    return true;
 }
 
 static void add_visit(const struct matcher *m, const struct match *it, struct care_day *d)
@@ -374,7 +389,7 @@ static void add_visit(const struct matcher *m, const struct match *it, struct ca
     if (v->handed_over > d->handed_over) {
         d->handed_over = v->handed_over;
     }
-    care_day_sort_parts(d);
+    sort_parts(d);
 }
 
 /* Exports have such rows for anybody, so one that fits no agreement is no error. */

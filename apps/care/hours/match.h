@@ -14,6 +14,7 @@ struct care_day {
     int32_t received, handed_over; /* the latest that the file states, or NO_DAY */
     int64_t minutes, rate;
     bool states_rate; /* otherwise it is the agreed one */
+    bool is_kept;     /* it is recorded, and the file does not name it */
     struct care_part {
         const char *kind;
         int64_t minutes;
@@ -30,7 +31,8 @@ struct care_days {
     size_t strange_count;
 };
 
-void care_day_sort_parts(struct care_day *d);
+/* Takes the kinds of care of a recorded day. False if it has none, or too many. */
+bool care_day_read_parts(struct care_day *d, const struct case_day *recorded);
 
 struct match_options {
     const char *funder; /* whose numbers the file has, or NULL */

@@ -3,6 +3,7 @@ care_app_sources += files(
   'cmd_import_hours.c',
   'handover.c',
   'headings.c',
+  'kept_days.c',
   'lateness.c',
   'match.c',
   'names.c',

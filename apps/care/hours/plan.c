@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/care/hours/kept_days.h"
 #include "apps/formats/table/words.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -159,10 +160,23 @@ static bool check_budget(const struct planner *p, const struct care_day *d,
     return false;
 }
 
+static void set_period(struct cases *c, struct period *p, int32_t day)
+{
+    if (p->recorded == NULL) {
+        set_bounds(p, day);
+    } else {
+        p->budget = map_get(&c->budgets, bytes_text(p->recorded->budget));
+        p->from = p->recorded->from;
+        p->before = p->recorded->before;
+    }
+}
+
 static err place_day(struct planner *p, const struct care_day *d)
 {
     struct period key = {
         .agreement = d->agreement, .role = role_on(p->cases, d), .draft_after = FIGURE_UNKNOWN};
+    bool is_recorded = false;
+    TRY(kept_days_mark(p->cases, d, &is_recorded));
     if (key.role != ROLE_CAREGIVER) {
         const size_t count = find_budget(d, &key.budget);
         const bool is_claimable = count == 1 && d->day > key.budget->paid_through;
@@ -172,28 +186,80 @@ static err place_day(struct planner *p, const struct care_day *d)
             return err_ok();
         }
     }
-    set_bounds(&key, d->day);
-    if (key.recorded != NULL) {
-        key.budget = map_get(&p->cases->budgets, bytes_text(key.recorded->budget));
-        key.from = key.recorded->from;
-        key.before = key.recorded->before;
-    }
+    set_period(p->cases, &key, d->day);
     add_day(p->plan, &key, d);
+    return err_ok();
+}
+
+/* The claim from which a row with 0 hours removes a day, or NULL. */
+static err find_claim_to_lower(struct cases *c, const struct care_day *d, struct case_claim **ret)
+{
+    TRY(find_claim(c, d, NULL, ret));
+    for (struct case_claim *claim = d->agreement->claims; claim != NULL; claim = claim->next) {
+        if (*ret == NULL && claim->draft != NULL &&
+            case_day_find(&claim->draft->days, d->day) != NULL) {
+            *ret = claim;
+        }
+    }
+    if (*ret != NULL && strcmp((*ret)->status, "withdrawn") == 0) {
+        *ret = NULL;
+    }
+    return err_ok();
+}
+
+static bool has_period(const struct hours_plan *plan, const struct period *key)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct period *p = &plan->periods[i];
+        if (p->agreement == key->agreement && p->recorded == key->recorded &&
+            p->from == key->from) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A row with 0 hours changes the period that has its day, even if the file has no visit in it. */
+static err place_removal(struct planner *p, const struct care_day *d)
+{
+    struct period key = {.agreement = d->agreement, .days = {d}, .draft_after = FIGURE_UNKNOWN};
+    bool is_recorded = false;
+    if (d->agreement != NULL) {
+        key.role = role_on(p->cases, d);
+        TRY(kept_days_mark(p->cases, d, &is_recorded));
+    }
+    if (is_recorded && key.role != ROLE_CAREGIVER) {
+        TRY(find_claim_to_lower(p->cases, d, &key.recorded));
+        is_recorded = key.recorded != NULL;
+    }
+    if (!is_recorded) {
+        find_note(p->findings, &d->at, bytes_of(NULL, 0), "this row has no hours and is skipped");
+        return err_ok();
+    }
+    set_period(p->cases, &key, d->day);
+    if (!has_period(p->plan, &key)) {
+        add_period(p->plan, &key);
+    }
     return err_ok();
 }
 
 /* ---- differences ---- */
 
-/* Nobody reads the kinds of care of a claim, and a later change of the agreed rate changes only the
- * outcome. */
+/* A later change of the agreed rate changes only the outcome. */
 static bool is_same_day(const struct care_day *d, const struct case_day *recorded)
 {
-    if (recorded == NULL || recorded->filed != d->minutes ||
-        ((d->states_rate || strcmp(recorded->code, "R09") == 0) && recorded->rate != d->rate)) {
+    return recorded != NULL && recorded->filed == d->minutes &&
+           (recorded->rate == d->rate || !(d->states_rate || strcmp(recorded->code, "R09") == 0));
+}
+
+/* Only a timesheet's kinds of care are compared, since a correction records one for each day. */
+static bool is_same_sheet_day(const struct care_day *d, const struct case_day *handed)
+{
+    if (!is_same_day(d, handed)) {
         return false;
     }
-    for (size_t i = 0; i < d->part_count && recorded->kinds != NULL; i++) {
-        const json_t *minutes = json_object_get(recorded->kinds, d->parts[i].kind);
+    for (size_t i = 0; i < d->part_count; i++) {
+        const json_t *minutes = json_object_get(handed->kinds, d->parts[i].kind);
         if (json_integer_value(minutes) != d->parts[i].minutes) {
             return false;
         }
@@ -201,48 +267,55 @@ static bool is_same_day(const struct care_day *d, const struct case_day *recorde
     return true;
 }
 
-static bool has_days(const struct period *p, const struct case_days *recorded)
+typedef bool same_day_fn(const struct care_day *d, const struct case_day *recorded);
+
+/* Whether the file removes a recorded day, or the period has other hours on one. */
+static bool changes_days(const struct period *p, const struct case_days *recorded,
+                         same_day_fn *is_same)
+{
+    for (size_t i = 0; i < recorded->count; i++) {
+        if (recorded->items[i].in_file == DAY_REMOVED) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < p->day_count; i++) {
+        const struct case_day *old = case_day_find(recorded, p->days[i]->day);
+        if (old != NULL && !is_same(p->days[i], old)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool adds_days(const struct period *p, const struct case_days *recorded)
 {
     for (size_t i = 0; i < p->day_count; i++) {
-        if (!is_same_day(p->days[i], case_day_find(recorded, p->days[i]->day))) {
-            return false;
+        if (case_day_find(recorded, p->days[i]->day) == NULL) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
+static bool has_day(const struct period *p, int32_t day)
+{
+    for (size_t i = 0; i < p->day_count; i++) {
+        if (p->days[i]->day == day) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With its kept days. A day that the file states for another budget's claim stays in this one. */
 static bool is_same(const struct period *p, const struct case_days *recorded)
 {
-    return recorded->count == p->day_count && has_days(p, recorded);
-}
-
-/* Whether the claim has days in months of which the file says nothing. */
-static bool has_other_months(const struct period *p)
-{
-    const struct case_days *days = &p->recorded->days;
-    return days->count > 0 &&
-           (civil_day_month(days->items[0].day) < civil_day_month(p->days[0]->day) ||
-            civil_day_month(days->items[days->count - 1].day) >
-                civil_day_month(p->days[p->day_count - 1]->day));
-}
-
-/* A claim keeps the days that it has refused for lack of a budget, even if another pays them. */
-static bool is_same_claim(const struct period *p)
-{
-    const struct case_days *days = &p->recorded->days;
-    const int32_t first = civil_day_month(p->days[0]->day);
-    const int32_t last = civil_day_month(p->days[p->day_count - 1]->day);
-    size_t at = 0;
-    for (const struct case_day *d = days->items; d != NULL && d < days->items + days->count; d++) {
-        const int32_t month = civil_day_month(d->day);
-        const bool is_listed = at < p->day_count && p->days[at]->day == d->day;
-        if (!is_listed && first <= month && month <= last &&
-            (d->minutes > 0 || strcmp(d->code, "R13") != 0)) {
+    for (size_t i = 0; i < recorded->count; i++) {
+        if (recorded->items[i].in_file == DAY_NOT_NAMED && !has_day(p, recorded->items[i].day)) {
             return false;
         }
-        at += is_listed;
     }
-    return has_days(p, days);
+    return !adds_days(p, recorded) && !changes_days(p, recorded, is_same_day);
 }
 
 static bool is_handed_over_otherwise(const struct period *p, const struct case_sheet *sheet,
@@ -251,7 +324,7 @@ static bool is_handed_over_otherwise(const struct period *p, const struct case_s
     const struct case_day *handed = case_day_find(&sheet->days, day);
     for (size_t i = 0; i < p->day_count; i++) {
         if (p->days[i]->day == day) {
-            return !is_same_day(p->days[i], handed);
+            return !is_same_sheet_day(p->days[i], handed);
         }
     }
     return handed != NULL && (p->budget == NULL || day > p->budget->paid_through);
@@ -276,7 +349,7 @@ static void compare_with_sheet(const struct planner *pl, const struct period *p,
     }
 }
 
-/* Nobody reads the kinds of a claim, so all that are agreed count. */
+/* Earlier versions did not record the kinds of a claim, so all that are agreed count. */
 static bool agrees_same_care(const struct care_day *d, const struct agreement_version *other)
 {
     for (size_t i = 0; i < d->part_count; i++) {
@@ -315,8 +388,8 @@ static err find_sharing_claim(struct cases *c, const struct care_day *d,
 static err compare_with_other_agreements(const struct planner *pl, struct period *p)
 {
     for (size_t i = 0; i < p->day_count; i++) {
-        for (const struct case_agreement *other = p->agreement->holder->agreements; other != NULL;
-             other = other->next) {
+        for (const struct case_agreement *other = p->agreement->holder->agreements;
+             other != NULL && !p->days[i]->is_kept; other = other->next) {
             const struct case_claim *claim = NULL;
             TRY(find_sharing_claim(pl->cases, p->days[i], other, &claim));
             if (claim != NULL) {
@@ -357,7 +430,27 @@ static void note_waiting(const struct planner *pl, const struct period *p, const
     findings_suggest(pl->findings, "replace", NULL);
 }
 
+static void note_emptied(const struct planner *pl, const struct period *p, const char *id)
+{
+    find_left_out(pl->findings, &p->days[0]->at, bytes_text(id),
+                  "no hours would be left in this period; withdraw its claim instead, or have the "
+                  "client return its timesheet");
+}
+
 /* ---- actions ---- */
+
+/* False if the period cannot be sent with the recorded days that the file does not name. */
+static bool keep_days(const struct planner *pl, struct period *p, const struct case_days *recorded)
+{
+    if (kept_days_add(pl->cases->arena, p, recorded)) {
+        return true;
+    }
+    p->action = PERIOD_CHANGED;
+    find_left_out(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
+                  "with its recorded days, this claim would have more than %d; leave some out",
+                  CLAIM_DAYS_MAX);
+    return false;
+}
 
 /* The period may have one claim for each budget. Sets p->recorded to one of them. */
 static err compare_with_claims(struct cases *c, struct period *p, bool *ret_same)
@@ -379,7 +472,8 @@ static err compare_with_claims(struct cases *c, struct period *p, bool *ret_same
             }
         }
     }
-    *ret_same = is_same(p, &claimed);
+    *ret_same =
+        p->recorded != NULL && !adds_days(p, &claimed) && !changes_days(p, &claimed, is_same_day);
     return err_ok();
 }
 
@@ -391,8 +485,14 @@ static err decide_sheet(const struct planner *pl, struct period *p)
         sheet = sheet->next;
     }
     TRY(compare_with_claims(pl->cases, p, &is_claimed_so));
-    const bool is_same_sheet = sheet != NULL && is_same(p, &sheet->days);
+    const bool is_changed = sheet != NULL && changes_days(p, &sheet->days, is_same_sheet_day);
     const bool is_returned = sheet != NULL && sheet->is_returned && p->recorded == NULL;
+    /* No day of a returned timesheet is kept. */
+    const bool is_same_sheet = sheet != NULL && !is_changed && !adds_days(p, &sheet->days) &&
+                               (!is_returned || p->day_count == sheet->days.count);
+    if (sheet != NULL && !is_returned && !keep_days(pl, p, &sheet->days)) {
+        return err_ok();
+    }
     if (is_returned && is_same_sheet && !pl->options->replaces) {
         find_left_out(
             pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
@@ -403,7 +503,10 @@ static err decide_sheet(const struct planner *pl, struct period *p)
     } else if (p->recorded != NULL) {
         p->action = PERIOD_CHANGED;
         note_decided(pl, p, p->recorded->id);
-    } else if (sheet != NULL && !is_returned && !pl->options->replaces) {
+    } else if (p->day_count == 0) {
+        p->action = PERIOD_CHANGED;
+        note_emptied(pl, p, p->agreement->id);
+    } else if (is_changed && !is_returned && !pl->options->replaces) {
         p->action = PERIOD_CHANGED;
         note_waiting(pl, p, p->agreement->id);
     } else {
@@ -442,13 +545,19 @@ bool period_undoes_refusal(const struct period *p, const struct care_day *d)
 static void check_refusals_stand(const struct planner *pl, const struct period *p)
 {
     for (size_t i = 0; i < p->day_count && p->recorded->is_reviewed; i++) {
-        if (period_undoes_refusal(p, p->days[i])) {
+        if (!p->days[i]->is_kept && period_undoes_refusal(p, p->days[i])) {
             find_fault(pl->findings, &p->days[i]->at, bytes_text(p->recorded->id),
                        "a review allowed only %lld minutes of this day, and a correction would "
-                       "pay the rest; enter those minutes, or remove the row if there are none",
+                       "pay the rest; enter those minutes, or remove the row",
                        (long long)case_day_find(&p->recorded->days, p->days[i]->day)->allowed);
         }
     }
+}
+
+/* Whether a correction of its hours waits, and not one of a recalculation. */
+static bool has_own_draft(const struct case_claim *claim)
+{
+    return claim->draft != NULL && !claim->draft->is_recalculated;
 }
 
 static bool is_same_draft(const struct period *p)
@@ -463,6 +572,9 @@ static err decide_correction(const struct planner *pl, struct period *p)
         p->repeats_draft = true;
     } else if (pl->options->corrects && p->role == ROLE_OFFICER) {
         p->action = PERIOD_CORRECT;
+        if (!has_own_draft(p->recorded)) {
+            kept_days_keep_refusals(pl->cases->arena, p);
+        }
         check_refusals_stand(pl, p);
         return cases_next_correction(pl->cases, p->recorded, &p->no);
     } else {
@@ -479,30 +591,43 @@ void period_file_again(struct period *p)
     p->attempt = p->recorded->attempt + 1;
 }
 
+/* New days join a claim that waits without an option, unless that would undo a review. */
+static bool only_adds_days(const struct period *p)
+{
+    const struct case_claim *old = p->recorded;
+    return strcmp(old->status, "held") == 0 && !changes_days(p, &old->days, is_same_day) &&
+           (!old->is_proposed || (old->is_paper && old->proposal == 1));
+}
+
 static err decide_claim(const struct planner *pl, struct period *p)
 {
     const struct case_claim *old = p->recorded;
     const bool replaces = pl->options->replaces;
     const bool is_withdrawn = strcmp(old->status, "withdrawn") == 0;
     const bool is_open = words_have("held objected", old->status);
-    const bool is_unchanged = is_same_claim(p);
+    /* Nothing is left of a withdrawn claim, and a timesheet states its whole period. */
+    const bool keeps_days = !is_withdrawn && p->days[0]->sheet == NULL;
+    if (keeps_days && !keep_days(pl, p, has_own_draft(old) ? &old->draft->days : &old->days)) {
+        return err_ok();
+    }
+    const bool is_unchanged = is_same(p, &old->days);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
     if (is_withdrawn && is_unchanged && !replaces) {
         find_note(pl->findings, &p->days[0]->at, bytes_text(old->id),
                   "this claim was withdrawn; give --replace to file the same hours again");
     } else if (!is_withdrawn && is_unchanged) {
-        p->repeats_claim = !has_other_months(p);
-        p->repeats_draft = p->repeats_claim && is_same_draft(p);
-    } else if (!is_withdrawn && has_other_months(p)) {
-        find_left_out(
-            pl->findings, &p->days[0]->at, bytes_text(old->id),
-            "this claim has other hours, and days in further months; to change it, put all "
-            "of them in the file");
+        p->repeats_claim = true;
+        p->repeats_draft = is_same_draft(p);
     } else if (is_open && (strcmp(old->status, "held") != 0 || old->paid > 0)) {
         find_left_out(pl->findings, &p->days[0]->at, bytes_text(old->id),
                       "this claim has other hours, and is under review; it can be corrected once "
                       "that is decided");
-    } else if (is_withdrawn || (replaces && (is_open || !case_claim_is_alive(old)))) {
+    } else if (p->day_count == 0 && is_open) {
+        note_emptied(pl, p, old->id);
+    } else if (p->day_count == 0 && !case_claim_is_alive(old) && old->draft == NULL) {
+        p->action = PERIOD_UNCHANGED;
+    } else if (is_withdrawn || only_adds_days(p) ||
+               (replaces && p->day_count > 0 && (is_open || !case_claim_is_alive(old)))) {
         period_file_again(p);
     } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
         note_waiting(pl, p, old->id);
@@ -526,34 +651,6 @@ static err decide(const struct planner *pl, struct period *p)
     return err_ok();
 }
 
-/* 0 hours on a day of a decided claim, of which the file has no visit, correct it to nothing. */
-static err decide_cancelled(const struct planner *pl, const struct care_day *d)
-{
-    struct case_claim *claim = NULL;
-    if (d->agreement != NULL && role_on(pl->cases, d) == ROLE_OFFICER) {
-        TRY(find_claim(pl->cases, d, NULL, &claim));
-    }
-    if (claim == NULL || !case_claim_is_alive(claim) ||
-        words_have("held objected", claim->status)) {
-        find_note(pl->findings, &d->at, bytes_of(NULL, 0), "this row has no hours and is skipped");
-        return err_ok();
-    }
-    if (hours_plan_find(pl->plan, claim) != NULL) {
-        return err_ok();
-    }
-    struct period p = {.agreement = d->agreement,
-                       .role = ROLE_OFFICER,
-                       .from = claim->from,
-                       .before = claim->before,
-                       .budget = map_get(&pl->cases->budgets, bytes_text(claim->budget)),
-                       .recorded = claim,
-                       .days = {d},
-                       .draft_after = FIGURE_UNKNOWN};
-    TRY(decide_correction(pl, &p));
-    add_period(pl->plan, &p);
-    return err_ok();
-}
-
 const struct period *hours_plan_find(const struct hours_plan *plan, const struct case_claim *claim)
 {
     for (size_t i = 0; i < plan->count; i++) {
@@ -573,12 +670,11 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
     for (size_t i = 0; i < days.count; i++) {
         TRY(place_day(&p, &days.items[i]));
     }
-    for (size_t i = 0; i < ret->count; i++) {
-        require(ret->periods[i].day_count > 0);
-        TRY(decide(&p, &ret->periods[i]));
-    }
     for (size_t i = 0; i < days.cancelled_count; i++) {
-        TRY(decide_cancelled(&p, &days.cancelled[i]));
+        TRY(place_removal(&p, &days.cancelled[i]));
+    }
+    for (size_t i = 0; i < ret->count; i++) {
+        TRY(decide(&p, &ret->periods[i]));
     }
     return err_ok();
 }

@@ -26,7 +26,7 @@ struct period {
     const struct case_budget *budget; /* NULL for a caregiver */
     struct case_claim *recorded;      /* the claim that has these days already, or NULL */
     const struct care_day *days[CLAIM_DAYS_MAX];
-    size_t day_count; /* 0 in a correction to nothing, whose days[0] is a row with 0 hours */
+    size_t day_count; /* with the kept ones; if it is 0, days[0] only has a place in the file */
     enum period_action action;
     bool repeats_claim, repeats_draft; /* it has the hours of that claim, or of its correction */
     bool is_outdated;    /* its claim would be decided otherwise, and is not filed again */

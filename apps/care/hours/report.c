@@ -4,6 +4,7 @@
 
 #include "apps/care/corrections/entry.h"
 #include "apps/care/hours/handover.h"
+#include "apps/care/hours/kept_days.h"
 #include "apps/care/hours/requests.h"
 #include "apps/formats/text/day_text.h"
 #include "cli/common/show.h"
@@ -125,6 +126,15 @@ static const char *people_text(const struct cases *c, const struct period *p)
                                        caregiver != NULL ? caregiver : wording_of(p)->caregiver));
 }
 
+static const char *kept_text(struct arena *a, const struct period *p)
+{
+    const long long minutes = kept_days_minutes(p);
+    return minutes == 0
+               ? ""
+               : arena_printf(a, ", with %lld:%02lld h of days that the file does not name",
+                              minutes / 60, minutes % 60);
+}
+
 static void print_other_funders_lines(const struct hours_plan *plan)
 {
     if (plan->strange_count == 0) {
@@ -182,11 +192,12 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
         const struct period *p = &plan->periods[i];
         const char *id = period_claim_id(p, a);
         if (p->action != PERIOD_UNCHANGED) {
-            printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s%s\n",
+            printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s%s%s\n",
                    id != NULL ? id : p->agreement->id, day_to_text(a, p->from),
                    day_to_text(a, p->before - 1), (long long)(minutes_of(p) / 60),
                    (long long)(minutes_of(p) % 60), entry_money(a, claimed_of(p)),
-                   outcome_text(a, p), p->is_estate ? ", estate" : "", people_text(c, p));
+                   outcome_text(a, p), kept_text(a, p), p->is_estate ? ", estate" : "",
+                   people_text(c, p));
         }
     }
     printf("%zu %s, %zu unchanged", t.sent, is_preview ? "would be sent" : "sent", t.unchanged);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/care/hours/kept_days.h"
 #include "apps/formats/text/day_text.h"
 #include "base/require.h"
 #include "base/scoped.h"
@@ -269,6 +270,19 @@ static void end_at_holder(const struct hours_plan *plan, struct trial *t)
     }
 }
 
+static bool check_kept_care(const struct hours_requests *r, struct period *p)
+{
+    const struct care_day *d = p->action == PERIOD_DROP ? NULL : kept_days_find_unknown_care(p);
+    if (d != NULL) {
+        p->is_refused = true;
+        find_left_out(r->findings, &d->at, bytes_text(p->agreement->id),
+                      "the claim also has hours on %s, whose kind of care you cannot read; add the "
+                      "claim's other days to the file",
+                      day_to_text(r->cases->arena, d->day));
+    }
+    return d == NULL;
+}
+
 static err fill_trial(const struct hours_requests *r, size_t first, size_t most, struct arena *a,
                       struct trial *t)
 {
@@ -278,6 +292,9 @@ static err fill_trial(const struct hours_requests *r, size_t first, size_t most,
         struct period *p = &r->plan->periods[t->next];
         struct period_events e;
         if (!period_is_sent(p) || p->is_refused) {
+            continue;
+        }
+        if (!check_kept_care(r, p)) {
             continue;
         }
         const err typed = events_of(r, p, a, &e);
@@ -416,13 +433,29 @@ static err report_days_after_death(const struct hours_requests *r, struct period
     return err_ok();
 }
 
+/* A claim is late, or too large for its budget, as a whole. */
+static void check_kept_days_stand(const struct hours_requests *r, struct period *p)
+{
+    const struct case_claim *now = &p->decision;
+    if (p->action != PERIOD_REPLACE || now->status == NULL || kept_days_minutes(p) == 0) {
+        return;
+    }
+    if (!case_claim_is_alive(now) || (now->is_late && !p->recorded->is_late)) {
+        p->is_refused = true;
+        find_left_out(r->findings, &p->days[0]->at, bytes_text(p->recorded->id),
+                      "with these hours, the whole claim that waits would be late or rejected; "
+                      "check the day of receipt, or import them once that claim is decided");
+    }
+}
+
 err hours_requests_try(struct hours_requests *r)
 {
     SCOPED(arena) scratch = arena_empty(SCRATCH_BYTES_MAX);
     err e = try_all(r, &scratch);
-    for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {
+    for (size_t i = 0; i < r->plan->count && !failed(e); i++) {
         struct period *p = &r->plan->periods[i];
-        if (p->is_estate && period_has_reason(p, "R19")) {
+        check_kept_days_stand(r, p);
+        if (!r->allows_after_death && p->is_estate && period_has_reason(p, "R19")) {
             e = report_days_after_death(r, p, &scratch);
         }
     }

@@ -298,8 +298,7 @@ static void settle_minutes(const struct reader *r, const struct row *row, struct
 
 static bool is_cancelled(const struct reader *r, const struct row *row, const struct visit *v)
 {
-    return r->options->keeps_cancelled && v->minutes == 0 && v->day != NO_DAY &&
-           !is_blank(r, row, HOURS_DURATION);
+    return v->minutes == 0 && v->day != NO_DAY && !is_blank(r, row, HOURS_DURATION);
 }
 
 static void check_unread(const struct reader *r, const struct row *row, const struct visit *v)
@@ -457,8 +456,7 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     ret->names_clients =
         r.columns.at[HOURS_CLIENT] != NO_COLUMN || r.columns.at[HOURS_AGREEMENT] != NO_COLUMN;
     ret->items = arena_new(&l->arena, l->count + 1, sizeof *ret->items);
-    ret->cancelled =
-        arena_new(&l->arena, options->keeps_cancelled ? l->count + 1 : 1, sizeof *ret->cancelled);
+    ret->cancelled = arena_new(&l->arena, l->count + 1, sizeof *ret->cancelled);
     for (const struct row *row = l->rows; row < l->rows + l->count; row++) {
         struct visit visit = {.day = NO_DAY};
         if (read_row(&r, row, &visit)) {

@@ -30,14 +30,13 @@ struct visits_options {
     enum meter_dates dates;
     enum meter_decimal decimal;
     struct civil_zone zone; /* of start and end times */
-    bool keeps_cancelled;
 };
 
 struct visits {
     struct list *list;   /* owned; holds the texts and the items */
     struct visit *items; /* in the order of the file */
     size_t count;
-    struct visit *cancelled; /* the rows with a day and 0 hours, if the options keep them */
+    struct visit *cancelled; /* the rows with a day and 0 hours */
     size_t cancelled_count;
     bool names_clients; /* it has a column of clients or agreements */
     json_t *mapping;    /* owned; see apps/care/mapping.h. May be NULL */

@@ -52,22 +52,6 @@ static bool is_waiting(const struct finder *f, const struct case_agreement *a,
     return count_budgets(f, a->holder, day) > 0;
 }
 
-/* False if the day has too many kinds of care. */
-static bool read_parts(const struct case_day *line, struct care_day *d)
-{
-    if (json_object_size(line->kinds) > CARE_KINDS_MAX) {
-        return false;
-    }
-    const char *kind;
-    const json_t *minutes;
-    json_object_foreach(line->kinds, kind, minutes)
-    {
-        d->parts[d->part_count++] = (struct care_part){kind, json_integer_value(minutes)};
-    }
-    care_day_sort_parts(d);
-    return true;
-}
-
 static void add_sheet(const struct finder *f, struct case_agreement *a,
                       const struct case_sheet *sheet, int32_t before)
 {
@@ -95,7 +79,7 @@ static void add_sheet(const struct finder *f, struct case_agreement *a,
                                .rate = line->rate,
                                .states_rate = true};
         is_ambiguous |= count_budgets(f, a->holder, line->day) > 1;
-        is_usable &= read_parts(line, d) &&
+        is_usable &= care_day_read_parts(d, line) &&
                      strcmp(case_wording_on(a, line->day)->caregiver, sheet->caregiver) == 0;
     }
     if (days->count == first) {

@@ -266,6 +266,7 @@ def care(w, t, h):
     yield "argument undo_set_off", to(lambda x: t["set_off_sent"][x.no, ].who)
     yield ("argument submit", holder(lambda x: x.budget_id), anyone(f.serves_all),
            officers(lambda x: x.budget_id))
+    yield "table care_given", holder(of_claim), anyone(f.serves_all), officers(of_claim)
     yield ("table monthly timesheet",
            to(lambda x: w.tables["documents"]["agreement"][x.agreement, ].holder, w.mandated))
     yield ("table timesheet", anyone(f.serves_all),

@@ -251,6 +251,8 @@ def correction(o):
           "the same hours do not undo a review's refusal")
     check("a review allowed only 0 minutes" in o.refusal(OFFICER, rows, *CORRECT),
           "a correction does not undo a review's refusal")
+    equal(o.periods(OFFICER, [head, rows[2]], *CORRECT, "--dry-run", fields=("corrected_to",)),
+          [("60.00 EUR",)], "nor on a day that the file does not name")
     lines = [dict(day=o.day(number), minutes=minutes, rate="20 EUR/h", care="personal_care")
              for number, minutes in ((4, 60), (6, 120))]
     o.send(OFFICER, CARE, ("correct_claim", dict(id=claim, no=1, lines=lines, grounds="Agreed",
@@ -471,7 +473,7 @@ def wrong_client(o):
     head = ("Agreement", "Date", "Hours")
     o.enter([head, ("a35", o.day(3), 2), ("a35", o.day(4), 1)])
     o.confirm("--agreement=a35")
-    check("no visits" in o.refusal(OFFICER, [head, ("a35", o.day(3), 0)]),
+    check("--correct" in o.refusal(OFFICER, [head, ("a35", o.day(3), 0)], code=1),
           "0 hours need --correct")
     equal(o.periods(OFFICER, [head, ("a35", o.day(9), 0), ("a99", o.day(3), 0)], *CORRECT), [],
           "and a day that is claimed")
@@ -481,6 +483,48 @@ def wrong_client(o):
     o.confirm("--agreement=a35", "--agreement=a36")
     equal(o.paid("a35/1/1", "a36/1/1"), [0, 60], "the claim is corrected to nothing")
     check("0 sent" in o.enter(rows, *CORRECT).stdout, "once")
+
+
+def further_invoices(o):
+    """An agency sends one invoice for each visit of a month, at 20 EUR an hour."""
+    o.admit(37, 38, functions=["personal_care", "guidance"])
+    head = ("Agreement", "Date", "Hours", "Care")
+
+    def invoice(day, hours, care="guidance", agreement="a37"):
+        return [head, (agreement, o.day(day), hours, care)]
+
+    def kinds(claim):
+        return [(part["minutes"], part["care"])
+                for part in o.rows(OFFICER, "care_given")[claim,]["kinds"]]
+
+    first = [*invoice(9, 2), invoice(9, 1, "personal_care")[1]]
+    o.enter(first)
+    check("with 3:00 h of days that the file does not name" in o.enter(invoice(2, 1)).stdout,
+          "a new day joins the claim that waits")
+    equal(kinds("a37/1/2"), [(60, "guidance"), (180, "guidance"), (60, "personal_care")],
+          "whose days keep their kinds of care")
+    check("0 sent, 1 unchanged" in o.enter(first).stdout, "the first invoice changes nothing")
+    o.confirm("--agreement=a37")
+    check("--correct" in o.enter(invoice(23, 6), code=1).stderr, "a paid month needs a reason")
+    o.enter(invoice(23, 6), *CORRECT)
+    o.enter(invoice(24, 5), *CORRECT)
+    o.enter(invoice(2, 0), *CORRECT)
+    check("0 sent" in o.enter(first, *CORRECT).stdout, "nor does it drop a correction that waits")
+    o.confirm("--agreement=a37")
+    equal(o.paid("a37/1/2"), [20 * (3 + 6 + 5)], "every invoice is paid, but not the removed day")
+
+    def handed_over():
+        return [line["minutes"]
+                for line in o.rows(AGENCY, "timesheet")["a38", str(o.first)]["lines"]]
+
+    for day, hours in (9, 2), (2, 1):
+        o.run(AGENCY, invoice(day, hours, agreement="a38"))
+    equal(handed_over(), [60, 120], "a timesheet grows in the same way")
+    o.run(AGENCY, invoice(9, 0, agreement="a38"), "--replace")
+    equal(handed_over(), [60], "and 0 hours remove one of its days")
+    check("no hours would be left" in
+          o.refusal(AGENCY, invoice(2, 0, agreement="a38"), "--replace", code=1),
+          "but not its last")
 
 
 def late_claims(o):
@@ -506,6 +550,9 @@ def late_claims(o):
     equal(o.periods(OFFICER, rows, f"--received={last_day}", "--replace",
                     fields=("claim", "reasons")),
           [("a21/1/2", "R21")], "with the right date it is, and its term runs from the month's end")
+    check("whole claim that waits would be late" in
+          o.refusal(OFFICER, [rows[0], ("a21", since + timedelta(10), 1)], today, code=1),
+          "a late invoice does not take a punctual one with it")
 
 
 def main(bench, _args):
@@ -513,7 +560,7 @@ def main(bench, _args):
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (printed_commands, agency_and_holder, general_import, paper_claims, correction,
                      estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement,
-                     same_hours_again, cause_is_gone, wrong_client):
+                     same_hours_again, cause_is_gone, wrong_client, further_invoices):
         scenario(o)
 
 
