@@ -205,6 +205,7 @@ static const struct job JOBS[] = {
         {"allow-after-death", JOB_FLAG, 0},
         {"replace", JOB_FLAG, 0},
         {"correct", JOB_FLAG, 0},
+        {"correct-again", JOB_TEXT, JOB_MANY},
         {"reason", JOB_TEXT, 0},
     }},
     {"enter-timesheets", JOB_ANYBODY, "care import hours --handed-over --json "

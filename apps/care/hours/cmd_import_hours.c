@@ -32,6 +32,7 @@ static const struct option OPTIONS[] = {
     {"allow-after-death", NULL, "enter days after the client's death, for a review", false},
     {"replace", NULL, "file unpaid months again if their hours or outcome differ", false},
     {"correct", NULL, "correct decided claims that differ or are due more; officers only", false},
+    {"correct-again", "CLAIM", "also change this claim, which has a correction already", true},
     {"reason", "TEXT", "reason for the corrections, which the client reads", false},
     {"handed-over", NULL, "enter the timesheets that wait, instead of a file; officers only",
      false},
@@ -119,7 +120,8 @@ static err plan_file(struct import *m)
     const struct match_options matching = {.funder = given_value(g, "funder"),
                                            .allows_overlaps = given_has(g, "allow-overlaps")};
     m->planning = (struct plan_options){.replaces = given_has(g, "replace"),
-                                        .corrects = given_has(g, "correct")};
+                                        .corrects = given_has(g, "correct"),
+                                        .corrected_again = given_all(g, "correct-again")};
     TRY(read_file(m));
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -209,9 +211,9 @@ static err import(struct import *m)
 /* Complains of an option that belongs to the other source of hours. */
 static bool has_one_source(const struct given *g)
 {
-    static const char *const OF_FILE[] = {"received",       "handed-over-on", "unit",
-                                          "column",         "dates",          "decimal",
-                                          "allow-overlaps", "correct",        NULL};
+    static const char *const OF_FILE[] = {
+        "received", "handed-over-on", "unit",    "column",        "dates",
+        "decimal",  "allow-overlaps", "correct", "correct-again", NULL};
     static const char *const OF_TIMESHEETS[] = {"older-than", "client", "caregiver", "budget",
                                                 NULL};
     const bool has_file = g->argument_count == 2;

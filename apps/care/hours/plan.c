@@ -599,6 +599,44 @@ static bool only_adds_days(const struct period *p)
            (!old->is_proposed || (old->is_paper && old->proposal == 1));
 }
 
+/* A file has no date, so it may be older than a correction. The ledger does not say which days a
+ * confirmed one has changed. */
+static err may_undo_correction(struct cases *c, const struct period *p, bool *ret)
+{
+    const struct case_claim *old = p->recorded;
+    int64_t next = 1;
+    *ret = false;
+    if (has_own_draft(old) ? is_same_draft(p) : is_same(p, &old->days)) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < p->day_count && has_own_draft(old); i++) {
+        const bool is_removed = case_day_find(&old->days, p->days[i]->day) != NULL &&
+                                case_day_find(&old->draft->days, p->days[i]->day) == NULL;
+        *ret |= is_removed;
+    }
+    *ret |= has_own_draft(old) && changes_days(p, &old->draft->days, is_same_day);
+    TRY(cases_next_correction(c, old, &next));
+    *ret |= next > 1;
+    return err_ok();
+}
+
+static bool is_corrected_again(const struct planner *pl, const struct case_claim *claim)
+{
+    const struct option_values *named = &pl->options->corrected_again;
+    return named->count > 0 && option_selects(named, claim->id);
+}
+
+static void note_corrected(const struct planner *pl, const struct period *p)
+{
+    find_left_out(pl->findings, &p->days[0]->at, bytes_of(NULL, 0),
+                  "the claim %s has a correction, and stays as it is, since this file may be "
+                  "older; if the file is right, give --correct-again with that claim, and "
+                  "--correct --reason TEXT",
+                  p->recorded->id);
+    findings_suggest(pl->findings, "correct", NULL);
+    findings_suggest(pl->findings, "correct-again", p->recorded->id);
+}
+
 static err decide_claim(const struct planner *pl, struct period *p)
 {
     const struct case_claim *old = p->recorded;
@@ -608,6 +646,15 @@ static err decide_claim(const struct planner *pl, struct period *p)
     /* Nothing is left of a withdrawn claim, and a timesheet states its whole period. */
     const bool keeps_days = !is_withdrawn && p->days[0]->sheet == NULL;
     if (keeps_days && !keep_days(pl, p, has_own_draft(old) ? &old->draft->days : &old->days)) {
+        return err_ok();
+    }
+    bool is_stale = false;
+    if (keeps_days && !is_open && p->role == ROLE_OFFICER && !is_corrected_again(pl, old)) {
+        TRY(may_undo_correction(pl->cases, p, &is_stale));
+    }
+    if (is_stale) {
+        p->action = PERIOD_CHANGED;
+        note_corrected(pl, p);
         return err_ok();
     }
     const bool is_unchanged = is_same(p, &old->days);

@@ -3,6 +3,7 @@
 #define APPS_CARE_HOURS_PLAN_H
 
 #include "apps/care/hours/match.h"
+#include "cli/common/option_values.h"
 
 enum { MONTH_DAYS_MAX = 31 };
 
@@ -43,6 +44,7 @@ struct period {
 
 struct plan_options {
     bool replaces, corrects;
+    struct option_values corrected_again; /* ids of claims whose correction the file may undo */
 };
 
 struct hours_plan {

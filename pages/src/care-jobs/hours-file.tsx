@@ -15,6 +15,7 @@ import { type Found, JobScreen, type Shown, Upload } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
 import type { Order } from "../shell/desk";
+import { suggestedValues } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
@@ -183,6 +184,12 @@ function fileQuestions({ findings }: Found<Hours>): Question[] {
       correct,
       { ...reasonQuestion(true), follows: correct },
     ]),
+    ...suggestedValues(findings, "correct-again").map((claim) => ({
+      option: "correct-again",
+      ticked: claim,
+      label: t("care.ask.correct-again", { claim }),
+      follows: correct,
+    })),
   ];
 }
 

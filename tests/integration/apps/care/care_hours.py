@@ -112,6 +112,10 @@ class Office:
         return {tuple(row["key"]): row["row"] for row in map(json.loads, lines)}
 
 
+def again(claim):
+    return *CORRECT, f"--correct-again={claim}"
+
+
 def set_up(story):
     story.found("Europe/Amsterdam")
     story.register(OFFICE, CITY, COURT, PAYER, "rijnstad.rekenkamer", OFFICER, CITY_OFFICER,
@@ -259,7 +263,7 @@ def correction(o):
                                                  allow=[dict(day=o.day(4), minutes=60)])))
     o.send(CITY_OFFICER, CARE, ("confirm_correction",
                                 dict(id=claim, no=1, proposal=3, after="60 EUR")))
-    equal(o.periods(OFFICER, rows[:3], *CORRECT, fields=("action", "corrected_to")),
+    equal(o.periods(OFFICER, rows[:3], *again(claim), fields=("action", "corrected_to")),
           [("correct", "80.00 EUR")], "--correct keeps the officers' exception")
     equal(o.periods(OFFICER, rows[:3], *CORRECT), [(claim, "unchanged")], "and is safe to repeat")
     o.send(CITY_OFFICER, CARE, ("confirm_correction",
@@ -409,10 +413,10 @@ def same_hours_again(o):
     equal(o.paid("a33/1/1", "a34/1/2"), [40, 54], "--replace enters only that one again")
     equal(o.rows(OFFICER, "paper")["a34/1/2",]["received"], str(o.second), "as received before")
     o.enter([rows[0], ("a33", o.day(3), 20)], *CORRECT)
-    check("correction with other hours" in o.enter(rows, code=1).stderr,
-          "a correction that contradicts the file is named")
-    equal(o.periods(OFFICER, rows, *CORRECT), [("a33/1/1", "drop"), ("a34/1/2", "unchanged")],
-          "--correct drops it")
+    check("a33/1/1 has a correction" in o.enter(rows, *CORRECT, code=1).stderr,
+          "an older file does not drop a correction that waits")
+    equal(o.periods(OFFICER, rows, *again("a33/1/1")),
+          [("a33/1/1", "drop"), ("a34/1/2", "unchanged")], "unless its claim is named")
     equal(o.rows(OFFICER, "draft"), {}, "so that nothing waits")
     more = [rows[0], ("a33", o.day(3), 3)]
     o.enter(more, *CORRECT)
@@ -420,7 +424,7 @@ def same_hours_again(o):
     equal(o.periods(OFFICER, more, *CORRECT, fields=("action", "corrected_to")),
           [("correct", "30.00 EUR")], "a stale correction is proposed again")
     check("would pay less" not in o.enter(more, *CORRECT).stderr, "once")
-    o.enter(rows, *CORRECT)
+    o.enter(rows, *again("a33/1/1"))
     check("would pay less" in o.enter(rows, *CORRECT).stderr, "less is left to a recalculation")
 
 
@@ -483,6 +487,28 @@ def wrong_client(o):
     o.confirm("--agreement=a35", "--agreement=a36")
     equal(o.paid("a35/1/1", "a36/1/1"), [0, 60], "the claim is corrected to nothing")
     check("0 sent" in o.enter(rows, *CORRECT).stdout, "once")
+    check("0 sent" in o.enter([head, ("a35", o.day(3), 2)], "--replace", code=1).stdout,
+          "the first file does not file it again")
+
+
+def older_file(o):
+    """Client 47's claim is corrected. Then the month's file pays client 48's raised budget."""
+    o.admit(47)
+    o.admit(48, budget={"amount": "30 EUR"}, minutes=60)
+    head, claims = ("Agreement", "Date", "Hours"), ("a47/1/1", "a48/1/1")
+    selection = "--agreement=a47", "--agreement=a48"
+    rows = [head, ("a47", o.day(3), 5), ("a47", o.day(4), 4), ("a48", o.day(3), 5)]
+    o.enter(rows)
+    o.confirm(*selection)
+    o.enter([head, ("a47", o.day(4), 0)], *CORRECT)
+    check("0 sent" in o.enter(rows, *CORRECT, code=1).stdout, "it does not restore a removed day")
+    o.confirm(*selection)
+    o.send(OFFICE, CARE, ("amend", dict(id="b48", amount="5000 EUR")))
+    o.amend_agreement(48, minutes=600)
+    check("a47/1/1 has a correction" in o.enter(rows, *CORRECT, code=1).stderr,
+          "the corrected claim is named")
+    o.confirm(*selection)
+    equal(o.paid(*claims), [100, 100], "it stays, and the other one is paid")
 
 
 def further_invoices(o):
@@ -508,7 +534,7 @@ def further_invoices(o):
     check("--correct" in o.enter(invoice(23, 6), code=1).stderr, "a paid month needs a reason")
     o.enter(invoice(23, 6), *CORRECT)
     o.enter(invoice(24, 5), *CORRECT)
-    o.enter(invoice(2, 0), *CORRECT)
+    o.enter(invoice(2, 0), *again("a37/1/2"))
     check("0 sent" in o.enter(first, *CORRECT).stdout, "nor does it drop a correction that waits")
     o.confirm("--agreement=a37")
     equal(o.paid("a37/1/2"), [20 * (3 + 6 + 5)], "every invoice is paid, but not the removed day")
@@ -560,7 +586,7 @@ def main(bench, _args):
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (printed_commands, agency_and_holder, general_import, paper_claims, correction,
                      estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement,
-                     same_hours_again, cause_is_gone, wrong_client, further_invoices):
+                     same_hours_again, cause_is_gone, wrong_client, further_invoices, older_file):
         scenario(o)
 
 
