@@ -136,11 +136,15 @@ export function Amounts({ decision, isRestated }: { decision: Decision; isRestat
   );
 }
 
-export const PAID_BEFORE = "R05 days of this period were paid before the budget came here";
+/** No claim of the same agreement has these days. */
+export const PAID_ELSEWHERE = [
+  "R05 days of this period were paid before the budget came here",
+  "R05 this care is claimed under another agreement",
+];
 
 /** The general explanation of their code would mislead. */
 const SELF_EXPLAINING = [
-  PAID_BEFORE,
+  ...PAID_ELSEWHERE,
   "R01 received before it was handed over, or on a day to come",
   "R01 received before the last day of care",
   "R15 not an officer of this budget's funder",

@@ -20,7 +20,7 @@ import { t } from "../shell/words";
 import { scheme } from "./contracts";
 import { ReportLink } from "./corrected";
 import { overlap } from "./months";
-import { Asked, Go, PAID_BEFORE, TONES, tell } from "./parts";
+import { Asked, Go, PAID_ELSEWHERE, TONES, tell } from "./parts";
 import { type Claim, claimsOf, isAlive, isDecided, type Status } from "./rows";
 
 /** One event of the request. A month that two budgets pay has two, named after them. */
@@ -67,7 +67,10 @@ export function Approved({ claims }: { claims: Claim[] }) {
 }
 
 const isRepeat = ({ action, end, text }: Told) =>
-  action === "submit" && end === "rejected" && /^(REPLAY|R05) /.test(text) && text !== PAID_BEFORE;
+  action === "submit" &&
+  end === "rejected" &&
+  /^(REPLAY|R05) /.test(text) &&
+  !PAID_ELSEWHERE.includes(text);
 
 /** Since this page was loaded, another tab or person has filed these hours, or taken their number. */
 function Repeat({ told: { args, dry } }: { told: Told }) {

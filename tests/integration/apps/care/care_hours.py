@@ -292,15 +292,17 @@ def renumbered_agreement(o):
     rows = [("Agreement", "Date", "Hours"), ("a3b", o.day(5), 1), ("a3b", o.day(6), 3)]
     check(f"already claimed in a3/1/1, first on {o.day(6)}" in o.enter(rows, code=1).stderr,
           "the import refuses the day that her caregiver was paid for")
+    o.send(OFFICE, DOCUMENTS, o.agreement(3, id="a3c", functions=["guidance"]))
     o.send(OFFICER, CARE, ("submit", dict(
-        agreement_id="a3b", budget_id="b3", no=1, attempt=1, since=o.first, before=o.second,
+        agreement_id="a3c", budget_id="b3", no=1, attempt=1, since=o.first, before=o.second,
         handed_over=o.second, received=o.second,
-        lines=[dict(day=o.day(6), minutes=180, rate="20 EUR/h", care="personal_care")])))
-    confirm = "care", "confirm", CARE, "--agreement=a3b", "--dry-run"
+        lines=[dict(day=o.day(6), minutes=180, rate="20 EUR/h", care="guidance")])))
+    confirm = "care", "confirm", CARE, "--agreement=a3c", "--dry-run"
     equal(o.story.query(*confirm, party=CITY_OFFICER)["entries"][0]["also_claimed"],
-          {"claim": "a3/1/1", "first_day": str(o.day(6))}, "the second officer's list names it")
+          {"claim": "a3/1/1", "first_day": str(o.day(6))},
+          "the second officer's list names other care of that day")
     check("ALSO CLAIMED" in o.story.run(*confirm, party=CITY_OFFICER), "also in its text")
-    o.send(OFFICER, CARE, ("withdraw", dict(id="a3b/1/1")))
+    o.send(OFFICER, CARE, ("withdraw", dict(id="a3c/1/1")))
 
 
 def move(o):
