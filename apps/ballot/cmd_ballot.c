@@ -39,6 +39,7 @@ static struct election_options read_options(const struct given *g)
                                        .from = given_all(g, "from"),
                                        .to = given_all(g, "to"),
                                        .contracts = given_all(g, "contract"),
+                                       .further = further_column_options_read(g),
                                        .meeting = given_has(g, "meeting"),
                                        .json = g->json};
     if (g->command == &BALLOT_SERVE) {
@@ -88,6 +89,7 @@ static const struct option NEW_OPTIONS[] = {
     {"trustee", "PARTY", "one for each institution, 3 to 7; a majority decrypts", true},
     {"box", "PARTY", "the `public_party` of a gateway that takes ballots", true},
     {"decimal", "SIGN", "point or comma, if amounts are ambiguous", false},
+    FURTHER_COLUMN_OPTIONS,
     AS_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -106,7 +108,8 @@ const struct command BALLOT_NEW = {
     "Create a secret ballot (clerk)\n\n"
     "For participatory budgets and associations, not for political elections. OPTIONS\n"
     "is a CSV or .xlsx file with the columns name, cost (with --budget) and optionally\n"
-    "description. In a tie the earlier row wins. An election cannot be changed.",
+    "description. Name every further column with --ignore-column or --status-column.\n"
+    "In a tie the earlier row wins. An election cannot be changed.",
     NEW_OPTIONS,
     "  concordat ballot new votes.lac budget-2027 projects.csv --title 'Budget 2027' \\\n"
     "      --budget '100000 EUR' --max 3 --box ville.box \\\n"

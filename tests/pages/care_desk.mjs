@@ -340,10 +340,16 @@ async function caseload(north, payer) {
 }
 
 async function hoursFile(first, second) {
-  const visits = [[3, 20], [3, 40], [4, 40]].map(([no, minutes]) => `7;${dayOf(-1, no)};${minutes}`);
+  const visits = [[3, 20], [3, 40], [4, 40]].map(([no, minutes]) => `7;${dayOf(-1, no)};${minutes};done`).concat(`7;${dayOf(-1, 5)};60;missed`);
   await workList(first);
   await first.press("care:event.upload_hours");
-  await first.upload("care.upload.file", stage.scratch("visits.csv", `Client number;Date;Duration\n${visits.join("\n")}\n`));
+  await first.upload("care.upload.file", stage.scratch("visits.csv", `Client number;Date;Duration;Status\n${visits.join("\n")}\n`));
+  const tick = (option, name) => first.getByRole("checkbox", { name: first.t(`care.ask.${option}`, { name }) }).check();
+  await tick("status-column", "Status");
+  await first.press("community.check_again");
+  await tick("count-status", "Status=done");
+  await tick("skip-status", "Status=missed");
+  await first.press("community.check_again");
   await first.choose("care.ask.unit", "minutes");
   await first.press("community.check_again");
   await expect(rowWith(first, "Mia Bos")).toContainText(euros(first, 25));

@@ -143,7 +143,10 @@ static err check_parties(struct election *e, const char *role, const struct opti
 err clerk_create(struct election *e)
 {
     const struct election_options *settings = e->settings;
-    const struct ballot_sheet sheet = {settings->file, settings->budget, settings->decimal};
+    const struct ballot_sheet sheet = {.path = settings->file,
+                                       .budget = settings->budget,
+                                       .decimal = settings->decimal,
+                                       .further = further_column_answers(&settings->further)};
     struct findings findings = {0};
     json_t *existing = NULL;
     char uuid[] = BALLOT_UUID_PATTERN;

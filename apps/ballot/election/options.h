@@ -2,6 +2,7 @@
 #ifndef APPS_BALLOT_ELECTION_OPTIONS_H
 #define APPS_BALLOT_ELECTION_OPTIONS_H
 
+#include "apps/common/lists/further_column_options.h"
 #include "cli/common/option_values.h"
 
 struct election_options {
@@ -13,6 +14,7 @@ struct election_options {
     const char *title, *budget, *rule, *decimal, *opens, *closes;
     const char *seats, *min, *max, *min_votes, *min_turnout;
     struct option_values trustees, boxes;
+    struct further_column_options further;
     bool meeting;
 
     /* Clerk and observer. */

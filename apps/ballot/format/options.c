@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/ballot/format/ballot.h"
+#include "apps/formats/list/further_columns.h"
 #include "apps/formats/list/values.h"
 #include "input/json_access.h"
 
@@ -21,6 +22,7 @@ static const char *const HEADINGS[COLUMNS] = {
 
 struct reader {
     struct list list;
+    const struct further_answers *further;
     struct list_notation notation;
     uint32_t columns[COLUMNS];
     char currency[CURRENCY_SIZE + 1];
@@ -51,7 +53,8 @@ static size_t score_header(void *ctx, const struct row *row)
 
 static void check_header(struct reader *r)
 {
-    const struct row *header = &r->list.header;
+    const struct row shown = further_columns_hide(&r->list, r->further);
+    const struct row *header = &shown;
     struct findings *f = r->list.findings;
     (void)score_header(r, header);
     for (uint32_t i = 0; i < header->count; i++) {
@@ -60,11 +63,7 @@ static void check_header(struct reader *r)
         while (c < COLUMNS && !heads(&header->cells[i], c)) {
             c++;
         }
-        if (c == COLUMNS && text.size > 0) {
-            find_note(f, LIST_AT(&r->list, header), bytes_text(""),
-                      "the column '%.*s' is not on the ballot", (int)text.size,
-                      (const char *)text.data);
-        } else if (c < COLUMNS && r->columns[c] != i) {
+        if (c < COLUMNS && r->columns[c] != i) {
             find_fault(f, LIST_AT(&r->list, header), text,
                        "another column means the same; rename the one that is not meant");
         }
@@ -167,6 +166,9 @@ static void read_options(struct reader *r)
     list_check_nul(l, r->columns[NAME]);
     list_check_nul(l, r->columns[ABOUT]);
     list_take_unit_row(l, r->columns[COST], bytes_text(r->currency));
+    if (!further_columns_apply(l, r->further, r->columns, COLUMNS)) {
+        return;
+    }
     if (l->count == 0 || l->count > BALLOT_OPTIONS_MAX) {
         find_fault(l->findings, &file, bytes_text(""), "an election has 1 to %d options, not %zu",
                    BALLOT_OPTIONS_MAX, l->count);
@@ -196,6 +198,7 @@ enum meter_decimal ballot_sheet_decimal(const struct ballot_sheet *sheet)
 json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f)
 {
     struct reader r = {.list = {.path = "--budget", .findings = f},
+                       .further = &sheet->further,
                        .notation.decimal = ballot_sheet_decimal(sheet),
                        .options = json_array(),
                        .full_names = json_array()};

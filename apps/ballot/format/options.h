@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "apps/formats/list/further_answers.h"
 #include "apps/formats/table/notation.h"
 #include "input/findings.h"
 
@@ -16,6 +17,7 @@ struct ballot_sheet {
     const char *path;
     const char *budget;  /* as typed, such as "50000 EUR"; NULL: each option takes one seat */
     const char *decimal; /* "point", "comma" or NULL */
+    struct further_answers further;
 };
 
 enum meter_decimal ballot_sheet_decimal(const struct ballot_sheet *sheet);

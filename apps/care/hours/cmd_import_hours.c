@@ -8,6 +8,7 @@
 #include "apps/care/hours/waiting.h"
 #include "apps/care/mapping_report.h"
 #include "apps/common/directory/folder.h"
+#include "apps/common/lists/further_column_options.h"
 #include "apps/common/lists/list_import_options.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/option_values.h"
@@ -26,6 +27,7 @@ static const struct option OPTIONS[] = {
     {"funder", "PARTY", "funder whose numbers the file has; default: an officer's own", false},
     {"unit", "UNIT", "minutes, hours, decimal-hours or h.mm, if the heading lacks it", false},
     {"column", "NAME=HEADING", "read client, day, duration and so on from that column", true},
+    FURTHER_COLUMN_OPTIONS,
     {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
     {"allow-overlaps", NULL, "count visits that overlap, as of two carers at once", false},
@@ -80,7 +82,9 @@ static err read_file(struct import *m)
     const char *unit = given_value(s->given, "unit");
     const struct list_import_options notation = {.dates = given_value(s->given, "dates"),
                                                  .decimal = given_value(s->given, "decimal")};
+    const struct further_column_options further = further_column_options_read(s->given);
     struct visits_options options = {.columns = columns.items,
+                                     .further = further_column_answers(&further),
                                      .unit = time_stated_in(session_text(unit)),
                                      .zone =
                                          contract_zone(law_today(&m->scheme.parts[SCHEME_CARE]))};
@@ -211,9 +215,13 @@ static err import(struct import *m)
 /* Complains of an option that belongs to the other source of hours. */
 static bool has_one_source(const struct given *g)
 {
-    static const char *const OF_FILE[] = {
-        "received", "handed-over-on", "unit",    "column",        "dates",
-        "decimal",  "allow-overlaps", "correct", "correct-again", NULL};
+    static const char *const OF_FILE[] = {"received",       "handed-over-on",
+                                          "unit",           "column",
+                                          "dates",          "decimal",
+                                          "allow-overlaps", "correct",
+                                          "correct-again",  "ignore-column",
+                                          "status-column",  "count-status",
+                                          "skip-status",    NULL};
     static const char *const OF_TIMESHEETS[] = {"older-than", "client", "caregiver", "budget",
                                                 NULL};
     const bool has_file = g->argument_count == 2;
@@ -272,7 +280,8 @@ const struct command CARE_IMPORT_HOURS = {
     "Import visits as timesheets, claims or paper claims\n\n"
     "FILE is CSV or a workbook with a row for each visit: `Client number` or\n"
     "`Agreement`, `Date`, and `Hours`, `Minutes`, or `Start` and `End`. A unit is never\n"
-    "guessed. Visits of a day are added up; the rate comes from the agreement.\n\n"
+    "guessed. Visits of a day are added up; the rate comes from the agreement.\n"
+    "Name every further column with --ignore-column or --status-column.\n\n"
     "A caregiver hands the hours over. A holder or representative files them. An\n"
     "officer enters them as paper claims, which a second officer confirms with\n"
     "`concordat care confirm`.\n\n"

@@ -11,6 +11,13 @@
     "pflegekraft|leistungserbringer|aidant|prestataire"
 #define HEADINGS_START_DAY                                                                         \
     "start date|begin date|startdatum|begindatum|anfangsdatum|date de debut|date debut"
+/* Only these can be the two parts of one duration; "Travel minutes" cannot. */
+#define HEADINGS_PLAIN_HOURS "hours|hrs|uren|stunden|std|heures"
+#define HEADINGS_PLAIN_MINUTES "minutes|min|mins|minuten"
+/* With a unit of time, these still do not head the duration of care. */
+#define WORDS_BREAK                                                                                \
+    "break|breaks|pauze|pauzes|pauzetijd|pauzeduur|pause|pausen|pausenzeit|pausendauer|"           \
+    "lunchpauze|middagpauze|mittagspause|lunch min|lunch minutes"
 #define HEADINGS_CLOCK "time|tijd|zeit|temps|hour|uur|stunde|heure"
 
 /* Folded. A `fallback` counts only without one of the `headings`: beside "Client number", "Client"
@@ -230,11 +237,13 @@ static void check_chosen(const struct list *l, const char *pair, const struct ho
                "the file");
 }
 
-bool hours_headings_find(struct list *l, const char *const *chosen, struct hours_columns *ret)
+bool hours_headings_find(struct list *l, const char *const *chosen,
+                         const struct further_answers *further, struct hours_columns *ret)
 {
     const size_t faults = l->findings->fault_count;
     const bool has_header = list_find_header(l, score_header, (void *)&chosen);
-    *ret = map_columns(&l->header, chosen);
+    const struct row header = further_columns_hide(l, further);
+    *ret = map_columns(&header, chosen);
     const uint32_t *at = ret->at;
     const bool has_times = at[HOURS_START] != NO_COLUMN && at[HOURS_END] != NO_COLUMN;
     for (const char *const *pair = chosen; *pair != NULL && has_header; pair++) {

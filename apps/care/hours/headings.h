@@ -4,15 +4,7 @@
 
 #include <jansson.h>
 
-#include "apps/formats/list/list.h"
-
-/* Folded. Only these can be the two parts of one duration; "Travel minutes" cannot. */
-#define HEADINGS_PLAIN_HOURS "hours|hrs|uren|stunden|std|heures"
-#define HEADINGS_PLAIN_MINUTES "minutes|min|mins|minuten"
-
-#define WORDS_BREAK                                                                                \
-    "break|breaks|pauze|pauzes|pauzetijd|pauzeduur|pause|pausen|pausenzeit|pausendauer|"           \
-    "lunchpauze|middagpauze|mittagspause|lunch min|lunch minutes"
+#include "apps/formats/list/further_columns.h"
 
 /* The duration is last, since other headings contain its words: "Rate per hour". */
 enum hours_column {
@@ -46,7 +38,8 @@ struct hours_columns {
 
 /* Takes the list's header. `chosen` has the values of --column and ends with NULL. False after an
  * error. */
-bool hours_headings_find(struct list *l, const char *const *chosen, struct hours_columns *ret);
+bool hours_headings_find(struct list *l, const char *const *chosen,
+                         const struct further_answers *further, struct hours_columns *ret);
 
 /* After hours_headings_find, even a failed one. NULL for an empty file; see apps/care/mapping.h. */
 json_t *hours_headings_mapping(const struct list *l, const char *const *chosen);

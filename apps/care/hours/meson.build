@@ -1,4 +1,5 @@
 care_app_sources += files(
+  'breaks.c',
   'cases.c',
   'cmd_import_hours.c',
   'handover.c',
@@ -11,7 +12,6 @@ care_app_sources += files(
   'repeats.c',
   'report.c',
   'requests.c',
-  'unread.c',
   'visits.c',
   'waiting.c',
 )

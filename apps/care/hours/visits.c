@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
+#include "apps/care/hours/breaks.h"
 #include "apps/care/hours/headings.h"
-#include "apps/care/hours/unread.h"
 #include "apps/formats/list/values.h"
 #include "apps/formats/table/moment.h"
 #include "apps/formats/table/number.h"
@@ -19,7 +19,6 @@ struct reader {
     struct list *list;
     const struct visits_options *options;
     struct hours_columns columns;
-    struct hours_unread unread;
     struct list_notation notations[HOURS_COLUMNS];
 };
 
@@ -289,6 +288,12 @@ static void settle_minutes(const struct reader *r, const struct row *row, struct
         }
     } else if (elapsed_s > 0 && excess_s >= 60) {
         find_fault(f, &v->at, stated, "this is more than the time from start to end");
+    } else if (elapsed_s > 0 && v->minutes > 0 &&
+               hours_include_break(r->list, cell_of(r, row, HOURS_BREAK), elapsed_s, v->minutes)) {
+        find_fault(f, &v->at, stated,
+                   "this is more than the time from start to end less the break; correct it, or "
+                   "give --column break= if breaks are paid");
+        findings_suggest(f, "column", NULL);
     } else if (v->minutes > 0 && excess_s <= -60) {
         find_note(f, &v->at, stated, "this is less than the time from start to end, and counts");
     }
@@ -299,20 +304,6 @@ static void settle_minutes(const struct reader *r, const struct row *row, struct
 static bool is_cancelled(const struct reader *r, const struct row *row, const struct visit *v)
 {
     return v->minutes == 0 && v->day != NO_DAY && !is_blank(r, row, HOURS_DURATION);
-}
-
-static void check_unread(const struct reader *r, const struct row *row, const struct visit *v)
-{
-    const struct civil_zone zone = r->options->zone;
-    const struct hours_times times = {.local_start_s = zone_local(zone, v->start_s),
-                                      .elapsed_s = v->end_s - v->start_s,
-                                      .end_day = day_at(zone_local(zone, v->end_s))};
-    hours_unread_check(&r->unread, row, v->minutes);
-    if (!has_duration(r, row)) {
-        hours_unread_check_times(&r->unread, row, &times);
-    } else if (times.elapsed_s > 0 && v->minutes > 0) {
-        hours_unread_check_break(&r->unread, row, &times, v->minutes);
-    }
 }
 
 /* A stated duration was rounded if a reader that does not round refuses it. */
@@ -371,7 +362,6 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
         (end_day < ret->day || end_day > ret->day + 1)) {
         refuse_span(r, row, HOURS_END_DAY);
     }
-    check_unread(r, row, ret);
     ret->is_rounded = ret->amount != FIGURE_UNKNOWN && is_rounded(r, row, ret);
     if (ret->day == NO_DAY && is_blank(r, row, HOURS_DAY) && (has_times || ret->minutes > 0)) {
         refuse_date(r, row, HOURS_DAY);
@@ -431,6 +421,15 @@ static void find_notations(struct reader *r)
     find_duration(r);
 }
 
+static bool apply_further_columns(const struct reader *r)
+{
+    const struct list_duration *d = &r->notations[HOURS_DURATION].duration;
+    uint32_t read[HOURS_COLUMNS + 1];
+    memcpy(read, r->columns.at, sizeof r->columns.at);
+    read[HOURS_COLUMNS] = d->by_row ? d->unit_column : NO_COLUMN;
+    return further_columns_apply(r->list, &r->options->further, read, HOURS_COLUMNS + 1);
+}
+
 bool visits_read(const char *path, const struct visits_options *options, struct findings *f,
                  struct visits *ret)
 {
@@ -440,7 +439,8 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     if (!list_read(path, f, l)) {
         return false;
     }
-    const bool has_columns = hours_headings_find(l, options->columns, &r.columns);
+    const bool has_columns =
+        hours_headings_find(l, options->columns, &options->further, &r.columns);
     ret->mapping = hours_headings_mapping(l, options->columns);
     if (!has_columns) {
         return false;
@@ -452,7 +452,9 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     }
     list_check_not_cut_off(l);
     find_notations(&r);
-    r.unread = hours_unread_find(l, &r.columns, r.notations);
+    if (!apply_further_columns(&r)) {
+        return false;
+    }
     ret->names_clients =
         r.columns.at[HOURS_CLIENT] != NO_COLUMN || r.columns.at[HOURS_AGREEMENT] != NO_COLUMN;
     ret->items = arena_new(&l->arena, l->count + 1, sizeof *ret->items);

@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "apps/formats/list/further_answers.h"
 #include "apps/formats/list/time_unit.h"
 #include "apps/formats/table/notation.h"
 #include "input/figures.h"
@@ -27,6 +28,7 @@ struct visit {
 struct visits_options {
     const char *const *columns; /* NAME=HEADING; ends with NULL */
     struct stated_time unit;    /* for a column that states none */
+    struct further_answers further;
     enum meter_dates dates;
     enum meter_decimal decimal;
     struct civil_zone zone; /* of start and end times */

@@ -28,6 +28,11 @@ import { flag, funderQuestion, reasonQuestion } from "./questions";
 const EVENTS = ["hand_over", "submit", "withdraw", "correct_claim", "drop_correction"];
 const UNITS = ["minutes", "decimal-hours", "h.mm"] as const;
 const FLAGS = ["allow-overlaps", "allow-after-death", "replace"] as const;
+/** The two answers about a further column, and about a value of a status column. */
+const ALTERNATIVES = [
+  ["ignore-column", "status-column"],
+  ["count-status", "skip-status"],
+] as const;
 
 interface Period {
   holder: string;
@@ -173,11 +178,21 @@ function Result({ job, signing, isOfficer }: Shown<Hours> & { isOfficer: boolean
   );
 }
 
-function fileQuestions({ findings }: Found<Hours>): Question[] {
+function furtherColumnQuestions({ findings }: Found<Hours>): Question[] {
+  return ALTERNATIVES.flatMap((options) =>
+    suggestedValues(findings, options[0]).flatMap((name) =>
+      options.map((option) => ({ option, ticked: name, label: t(`care.ask.${option}`, { name }) })),
+    ),
+  );
+}
+
+function fileQuestions(found: Found<Hours>): Question[] {
+  const { findings } = found;
   const choices = UNITS.map((one) => [one, t(`care.ask.unit.${one}`)] as const);
   const unit = { option: "unit", label: t("care.ask.unit"), choices };
   const correct = flag("correct");
   return [
+    ...furtherColumnQuestions(found),
     ...suggested(findings, ["dates", "decimal", unit, funderQuestion(), ...FLAGS.map(flag)]),
     // The command takes a correction only together with its reason.
     ...suggested(findings, [correct]).flatMap(() => [
@@ -223,7 +238,7 @@ function Import(props: { file: File; received: string; isOfficer: boolean }) {
   return (
     <JobScreen
       files={[file]}
-      layout={layoutFor("hours", scheme().care)}
+      layout={{ ...layoutFor("hours", scheme().care), lasting: ALTERNATIVES.flat() }}
       run={(options) => runChecked("import-hours", { files, options: { ...options, received } })}
       inputs={[received]}
       questionsOf={fileQuestions}

@@ -214,6 +214,13 @@ def paper_claims(o):
                                           (4, o.day(3), "22:00", "02:00"),
                                           (4, o.day(4), "01:00", "03:00")]),
           "visits that overlap after midnight are named")
+    marked = [("Client", "Date", "Hours", "Remark", "Status"), (4, o.day(3), 1, "Rain", "done"),
+              (4, o.day(4), 2, "", "niet geleverd")]
+    check("'Remark' is not read" in o.refusal(OFFICER, marked), "a further column is asked about")
+    answers = "--ignore-column=Remark", "--status-column=Status", "--count-status=Status=done"
+    check("'Status=niet geleverd'" in o.refusal(OFFICER, marked, *answers), "so is each status")
+    equal(o.periods(OFFICER, marked, *answers, "--skip-status=Status=niet geleverd", "--dry-run",
+                    fields=("minutes",)), [(60,)], "and only the rows that count are claimed")
     twice = [("Client", "Date", "Hours"), (4, o.day(3), 1), (4, o.day(3), 1)]
     check("line 2" in o.refusal(OFFICER, twice), "so are equal rows")
     equal(o.periods(OFFICER, [("Agreement", "Date", "Hours"), ("007", o.day(3), 1)], "--dry-run"),

@@ -122,6 +122,12 @@ class Options(unittest.TestCase):
         self.assertEqual(read["full_names"], [{"no": no, "text": names[no]} for no in (1, 2)])
         self.assertIn("1 to 2000 bytes", self.read("name\n" + "x" * 2001))
 
+    def test_further_columns_and_their_values_need_an_answer(self):
+        self.assertIn("'Status' is not read", self.read("name,Status\nAnn,ingetrokken\n"))
+        self.assertIn("'Stage=open'", self.read("name,Stage\nAnn,admitted\nBob,open\n"))
+        read = json.loads(self.read("name,Stage\nAnn,withdrawn\nBob,admitted\n"))
+        self.assertEqual(read["options"], [{"no": 0, "name": "Bob", "cost": 1}])
+
     def test_faults_are_named(self):
         self.assertIn("two options have this name", self.read("name\nAnn\nAnn\n"))
         self.assertIn("go together", self.read("name,cost\nBenches,12\n"))

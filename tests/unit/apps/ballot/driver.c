@@ -46,7 +46,12 @@ static void print_code(const char *uuid)
 
 static void print_options(char **words, struct buf *out)
 {
-    const struct ballot_sheet sheet = {.path = words[0], .budget = words[1]};
+    static const char *const COUNTED[] = {"Stage=admitted", NULL};
+    static const char *const SKIPPED[] = {"Stage=withdrawn", NULL};
+    const struct ballot_sheet sheet = {
+        .path = words[0],
+        .budget = words[1],
+        .further = {.count_status = COUNTED, .skip_status = SKIPPED}};
     struct findings findings = {0};
     json_t *arguments = ballot_options_read(&sheet, &findings);
     if (findings.fault_count == 0) {

@@ -10,7 +10,7 @@
 #include "tests/unit/apps/energy/meter/try.h"
 
 /* EXPECTED is "CLIENT DAY MINUTES[ RATE]|" for each visit, or part of the error. */
-enum { TEXT, EXPECTED, UNIT, COLUMN, NOTICE, SAMPLE_PARTS };
+enum { TEXT, EXPECTED, UNIT, COLUMN, NOTICE, IGNORED, COUNTED, SKIPPED, SAMPLE_PARTS };
 
 static bool has_notice(const struct findings *f, const char *part)
 {
@@ -28,8 +28,13 @@ static void check(const char *const s[SAMPLE_PARTS], bool refused)
     struct visits visits;
     struct buf got;
     const char *columns[] = {s[COLUMN], NULL};
+    const char *ignored[] = {s[IGNORED], NULL};
+    const char *counted[] = {s[COUNTED], NULL};
+    const char *skipped[] = {s[SKIPPED], NULL};
     struct visits_options options = {
-        .columns = columns, .unit = time_stated_in(bytes_text(s[UNIT] == NULL ? "" : s[UNIT]))};
+        .further = {.ignore_column = ignored, .count_status = counted, .skip_status = skipped},
+        .columns = columns,
+        .unit = time_stated_in(bytes_text(s[UNIT] == NULL ? "" : s[UNIT]))};
     assert_int_equal(civil_zone_parse(bytes_text("Europe/Amsterdam"), &options.zone), NUM_OK);
     char *path = try_file("hours.csv", s[TEXT]);
     const bool is_read = visits_read(path, &options, &f, &visits);
@@ -64,7 +69,7 @@ static void headings_are_found(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
         {"Cliënt;Cliëntnummer;Dag;Datum;Uren;Uurtarief\nNoor;7;ma;15-02-2027;3;€ 50,00\n",
-         "7 2027-02-15 180 5000|"},
+         "7 2027-02-15 180 5000|", [IGNORED] = "Dag"},
         {"Klient;Datum;Dauer (Min.);Stundensatz (€)\n7;03/02/2027;45;24,5\n",
          "7 2027-02-03 45 2450|"},
         {"Bénéficiaire,Date,Heures,Taux horaire\n7,03/02/2027,2h30,20\n", "7 2027-02-03 150 2000|"},
@@ -75,12 +80,12 @@ static void headings_are_found(void **state)
         {"Client;Date;Duur\n7;2027-02-15;1u30\n7;2027-02-16;45 min\n",
          "7 2027-02-15 90|7 2027-02-16 45|"},
         {"Client;Date;Hours\n7;2027-02-15;\n7;2027-02-16;0\n7;2027-02-17;1\n", "7 2027-02-17 60|"},
-        {"Client;Date;Tijd;Uren\n7;2027-02-15;09:00;1\n", "7 2027-02-15 60|"},
+        {"Client;Date;Tijd;Uren\n7;2027-02-15;09:00;1\n", "7 2027-02-15 60|", [IGNORED] = "Tijd"},
         {"Client;Date;Duur\n7;2027-02-15;3\n", "7 2027-02-15 180|", "hours"},
         {"Client;Date;Uren\n7;2027-02-15;1,30\n", "7 2027-02-15 90|", "h.mm"},
         {"Client;Date;Uren\n7;2027-02-15;1,30\n", "7 2027-02-15 78|", "decimal-hours"},
-        {"Client;Date;Uren;Reisuren\n7;2027-02-15;1;2\n", "7 2027-02-15 60|", NULL,
-         "duration=Uren"},
+        {"Client;Date;Uren;Reisuren\n7;2027-02-15;1;2\n",
+         "7 2027-02-15 60|", [IGNORED] = "Reisuren"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], false);
@@ -113,27 +118,25 @@ static void time_trackers_are_read(void **state)
         {"Client;Date;Uren;Minuten\n7;2027-02-15;2;30\n7;2027-02-16;;45\n7;2027-02-17;2,75;165\n",
          "7 2027-02-15 150|7 2027-02-16 45|7 2027-02-17 165|"},
         {"Client;Date;Uren;Minuten\n7;2027-02-15;2,5;150\n7;2027-02-16;0,5;30\n",
-         "7 2027-02-15 150|7 2027-02-16 30|", NULL, "duration=Minuten"},
+         "7 2027-02-15 150|7 2027-02-16 30|", NULL, "duration=Minuten", [IGNORED] = "Uren"},
         {"Client;Date;Uren\n7;2027-02-15;0,33\n7;2027-02-16;1,68\n",
          "7 2027-02-15 20|7 2027-02-16 101|"},
         {"Client;Date;Duur\n7;2027-02-15;0,33\n", "7 2027-02-15 20|", "decimal-hours"},
         {"Client,Billable,Start date,Start time,End date,End time\n"
          "7,Yes,2027-05-07,18:00:10,2027-05-08,18:00:00\n",
-         "7 2027-05-07 1440|"},
+         "7 2027-05-07 1440|", [COUNTED] = "Billable=Yes"},
         {"Client,Start date,Start time,End date,End time,Duration (h)\n"
          "7,2027-05-07,09:00:00,2027-05-07,10:23:45,01:23:45\n",
          "7 2027-05-07 84|"},
         {"Client;Date;Start;End;End date\n7;2027-05-07;8:00;8:00;2027-05-08\n",
          "7 2027-05-07 1440|"},
-        {"Client;Date;Start;End;Contract end;Aantal;Paid break;Status\n"
-         "7;2027-05-07;8:00;9:00;2027-12-31;1;0:00;done\n",
-         "7 2027-05-07 60|"},
-        {"Client;Date;Hours;End date\n7;2027-05-07;2;2027-12-31\n", "7 2027-05-07 120|"},
-        {"Client;Date;Start;End;Aantal\n7;2027-05-07;8:00;9:30;1,5\n", "7 2027-05-07 90|"},
+        {"Client;Date;Hours;End date\n7;2027-05-07;2;2027-12-31\n",
+         "7 2027-05-07 120|", [IGNORED] = "End date"},
         {"Start date;2027-05-01;End date;2027-05-31\nDate;Hours\n2027-05-07;2\n",
          " 2027-05-07 120|"},
-        {"Client;Date;Hours;Status\n7;2027-05-07;0;Cancelled\n7;2027-05-08;1;\n",
-         "7 2027-05-08 60|"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;niet geleverd\n7;2027-05-08;1;\n",
+         "7 2027-05-08 60|", [NOTICE] = "skipped for its status", [COUNTED] = "Status=",
+         [SKIPPED] = "Status=niet geleverd"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], false);
@@ -144,24 +147,18 @@ static void harmless_times_and_trackers_prices_are_read(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
         {"Client;Date;Duration\n7;2027-05-07;02:30:00\n", "7 2027-05-07 150|"},
-        {"Client;Date;Hours;Non-billable\n7;2027-05-07;2;No\n", "7 2027-05-07 120|"},
+        {"Client;Date;Hours;Remark\n7;2027-05-07;2;\n", "7 2027-05-07 120|"},
+        {"Client;Date;Hours;\n7;2027-05-07;2;seen\n", "7 2027-05-07 120|", [IGNORED] = "4"},
         {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;;\n", "7 2027-05-07 120|"},
-        {"Client;Date;Start;End;Planned start;Planned end;Reistijd;Lunch;Signed at\n"
-         "7;2027-05-07;9:00;11:00;14:00;16:00;0:30;yes;17:30\n",
-         "7 2027-05-07 120|"},
-        {"Client;Date;Start;End;In;Out;Km\n7;2027-05-07;9:00;11:00;8:55;11:05;0.30\n",
-         "7 2027-05-07 120|"},
-        {"Client;Date;Start;End;Bath\n7;2027-05-07;9:00;11:00;0:30\n", "7 2027-05-07 120|", NULL,
-         "break="},
-        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n", "7 2027-05-07 240|",
-         NULL, "break="},
+        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n",
+         "7 2027-05-07 240|", [IGNORED] = "Break"},
         {"Client,Date,Hours,Billable Rate (EUR),Billable Amount (EUR)\n"
          "7,2027-05-07,4,18.00,72.00\n7,2027-05-08,4,0.00,0.00\n",
          "7 2027-05-07 240 1800|7 2027-05-08 240|"},
-        {"Client,Date,Hours,Billable Rate,Billable Amount,Cost Rate,Currency\n"
-         "7,2027-05-07,2,20,40,0,Euro - EUR\n",
-         "7 2027-05-07 120 2000|"},
-        {"Client,Date,Hours,Rate,Billable Rate\n7,2027-05-07,2,20,30\n", "7 2027-05-07 120 2000|"},
+        {"Client,Date,Hours,Billable Rate,Billable Amount,Cost Rate\n7,2027-05-07,2,20,40,0\n",
+         "7 2027-05-07 120 2000|", [IGNORED] = "Cost Rate"},
+        {"Client,Date,Hours,Rate,Billable Rate\n7,2027-05-07,2,20,30\n",
+         "7 2027-05-07 120 2000|", [IGNORED] = "Billable Rate"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], false);
@@ -192,27 +189,16 @@ static void columns_that_may_change_the_hours_are_errors(void **state)
         {"Client;Date;Uren;Minuten\n7;2027-05-07;2;30\n", "not read", NULL, "duration=Minuten"},
         {"Client;Date;Uren;Minuten\n7;2027-05-07;2,5;20\n", "neither"},
         {"Client;Date;Uren;Aantal\n7;2027-05-07;2;3\n", "not read"},
-        {"Client;Date;Hours;Billable\n7;2027-05-07;2;Yes\n7;2027-05-08;2;No\n", "not read"},
-        {"Client;Date;Hours;Billable\n7;2027-05-07;2;No\n", "no row is marked"},
         {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n", "less the break"},
-        {"Client;Date;Start;End;Unpaid break;Hours\n7;2027-05-07;9:00;13:00;60;3:30\n",
-         "less the break"},
-        {"Client;Date;Hours;Status\n7;2027-05-07;2;Cancelled\n", "not read"},
-        {"Client;Date;Hours;Status\n7;2027-05-07;2;Not billable\n", "not read"},
-        {"Client;Date;Hours;Billable status\n7;2027-05-07;2;Non-billable\n", "not read"},
-        {"Client;Date;Hours;Billable\n7;2027-05-07;2;x\n7;2027-05-08;2;\n", "not read"},
+        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;60;3:30\n", "less the break"},
         {"Client;Date;Heure début matin;Heure fin matin\n7;2027-05-07;9:00;11:00\n",
          "means the same"},
-        {"Client;Date;Hours;Non-billable\n7;2027-05-07;2;x\n", "not read"},
-        {"Client;Date;Hours;Status\n7;2027-05-07;2;No-show\n", "not read"},
-        {"Client;Date;Hours;Deleted\n7;2027-05-07;2;true\n", "not read"},
-        {"Client;Datum;Uren;Niet declarabel\n7;2027-05-07;2;ja\n", "not read"},
-        {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "each shift"},
-        {"Client;Date;Start;End;Start 2;End 2\n7;2027-05-07;;;14.00;16.00\n", "each shift"},
-        {"Client;Date;Start;End;Back;Left\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "not read"},
-        {"Client;Date;Start;End;Left;Back\n7;2027-05-07;9:00;17:00;12:00;13:00\n", "not read"},
-        {"Client;Date;Start;End;Lunch\n7;2027-05-07;9:00;13:00;0:30\n", "not read"},
-        {"Client;Date;Start;End;Lunch (min)\n7;2027-05-07;9:00;13:00;30\n", "not read"},
+        {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "'5' is not read"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;afgekeurd\n", "'Status' is not read"},
+        {"Client;Date;Hours;Billable\n7;2027-05-07;2;x\n7;2027-05-08;2;\n",
+         "'Billable='", [COUNTED] = "Billable=x"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;ok\n",
+         "'Status=ok'", [COUNTED] = "Status=ok", [SKIPPED] = "Status=ok"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], true);
