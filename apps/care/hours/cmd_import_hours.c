@@ -1,6 +1,7 @@
 /* concordat care import hours: a file of visits as timesheets, claims or corrections. */
 #include "apps/care/commands.h"
 
+#include "apps/care/hours/differences.h"
 #include "apps/care/hours/lateness.h"
 #include "apps/care/hours/repeats.h"
 #include "apps/care/hours/report.h"

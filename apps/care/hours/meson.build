@@ -2,6 +2,7 @@ care_app_sources += files(
   'breaks.c',
   'cases.c',
   'cmd_import_hours.c',
+  'differences.c',
   'handover.c',
   'headings.c',
   'kept_days.c',

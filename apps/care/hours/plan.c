@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/care/hours/differences.h"
 #include "apps/care/hours/kept_days.h"
 #include "apps/formats/table/words.h"
 #include "base/mem.h"
@@ -243,169 +244,7 @@ static err place_removal(struct planner *p, const struct care_day *d)
     return err_ok();
 }
 
-/* ---- differences ---- */
-
-/* A later change of the agreed rate changes only the outcome. */
-static bool is_same_day(const struct care_day *d, const struct case_day *recorded)
-{
-    return recorded != NULL && recorded->filed == d->minutes &&
-           (recorded->rate == d->rate || !(d->states_rate || strcmp(recorded->code, "R09") == 0));
-}
-
-/* Only a timesheet's kinds of care are compared, since a correction records one for each day. */
-static bool is_same_sheet_day(const struct care_day *d, const struct case_day *handed)
-{
-    if (!is_same_day(d, handed)) {
-        return false;
-    }
-    for (size_t i = 0; i < d->part_count; i++) {
-        const json_t *minutes = json_object_get(handed->kinds, d->parts[i].kind);
-        if (json_integer_value(minutes) != d->parts[i].minutes) {
-            return false;
-        }
-    }
-    return true;
-}
-
-typedef bool same_day_fn(const struct care_day *d, const struct case_day *recorded);
-
-/* Whether the file removes a recorded day, or the period has other hours on one. */
-static bool changes_days(const struct period *p, const struct case_days *recorded,
-                         same_day_fn *is_same)
-{
-    for (size_t i = 0; i < recorded->count; i++) {
-        if (recorded->items[i].in_file == DAY_REMOVED) {
-            return true;
-        }
-    }
-    for (size_t i = 0; i < p->day_count; i++) {
-        const struct case_day *old = case_day_find(recorded, p->days[i]->day);
-        if (old != NULL && !is_same(p->days[i], old)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool adds_days(const struct period *p, const struct case_days *recorded)
-{
-    for (size_t i = 0; i < p->day_count; i++) {
-        if (case_day_find(recorded, p->days[i]->day) == NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_day(const struct period *p, int32_t day)
-{
-    for (size_t i = 0; i < p->day_count; i++) {
-        if (p->days[i]->day == day) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* With its kept days. A day that the file states for another budget's claim stays in this one. */
-static bool is_same(const struct period *p, const struct case_days *recorded)
-{
-    for (size_t i = 0; i < recorded->count; i++) {
-        if (recorded->items[i].in_file == DAY_NOT_NAMED && !has_day(p, recorded->items[i].day)) {
-            return false;
-        }
-    }
-    return !adds_days(p, recorded) && !changes_days(p, recorded, is_same_day);
-}
-
-static bool is_handed_over_otherwise(const struct period *p, const struct case_sheet *sheet,
-                                     int32_t day)
-{
-    const struct case_day *handed = case_day_find(&sheet->days, day);
-    for (size_t i = 0; i < p->day_count; i++) {
-        if (p->days[i]->day == day) {
-            return !is_same_sheet_day(p->days[i], handed);
-        }
-    }
-    return handed != NULL && (p->budget == NULL || day > p->budget->paid_through);
-}
-
-static void compare_with_sheet(const struct planner *pl, const struct period *p,
-                               const struct case_sheet *sheet)
-{
-    const int32_t from = p->from > sheet->from ? p->from : sheet->from;
-    const int32_t before = p->before < sheet->before ? p->before : sheet->before;
-    for (int32_t day = from; day < before; day++) {
-        if (is_handed_over_otherwise(p, sheet, day)) {
-            const struct case_day *handed = case_day_find(&sheet->days, day);
-            const long long minutes = handed == NULL ? 0 : handed->filed;
-            char date[CIVIL_DATE_TEXT_MAX];
-            civil_day_print(day, date);
-            find_warning(pl->findings, &p->days[0]->at, bytes_text(p->agreement->id),
-                         "the caregiver's timesheet DIFFERS, first on %s, where it has %s h", date,
-                         arena_printf(pl->cases->arena, "%lld:%02lld", minutes / 60, minutes % 60));
-            return;
-        }
-    }
-}
-
-/* Earlier versions did not record the kinds of a claim, so all that are agreed count. */
-static bool agrees_same_care(const struct care_day *d, const struct agreement_version *other)
-{
-    for (size_t i = 0; i < d->part_count; i++) {
-        for (size_t k = 0; k < other->kind_count; k++) {
-            if (strcmp(d->parts[i].kind, other->kinds[k]) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* The other agreement's live claim that has the day for the same caregiver and care, or NULL. */
-static err find_sharing_claim(struct cases *c, const struct care_day *d,
-                              const struct case_agreement *other, const struct case_claim **ret)
-{
-    *ret = NULL;
-    const struct agreement_version *w = case_wording_on(other, d->day);
-    if (other == d->agreement || !agrees_same_care(d, w) ||
-        strcmp(w->caregiver, case_wording_on(d->agreement, d->day)->caregiver) != 0) {
-        return err_ok();
-    }
-    for (struct case_claim *claim = other->claims; claim != NULL; claim = claim->next) {
-        if (case_claim_is_alive(claim) && claim->from <= d->day && d->day < claim->before) {
-            TRY(cases_load_days(c, claim));
-            const struct case_day *line = case_day_find(&claim->days, d->day);
-            if (line != NULL && line->minutes > 0) {
-                *ret = claim;
-            }
-        }
-    }
-    return err_ok();
-}
-
-/* An agreement whose number is corrected is a new one, so the contract would pay its days again. */
-static err compare_with_other_agreements(const struct planner *pl, struct period *p)
-{
-    for (size_t i = 0; i < p->day_count; i++) {
-        for (const struct case_agreement *other = p->agreement->holder->agreements;
-             other != NULL && !p->days[i]->is_kept; other = other->next) {
-            const struct case_claim *claim = NULL;
-            TRY(find_sharing_claim(pl->cases, p->days[i], other, &claim));
-            if (claim != NULL) {
-                char date[CIVIL_DATE_TEXT_MAX];
-                civil_day_print(p->days[i]->day, date);
-                p->is_refused = true;
-                find_fault(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
-                           "this caregiver's care is already claimed in %s, first on %s; remove "
-                           "those days, or correct that claim to have all their hours",
-                           claim->id, date);
-                return err_ok();
-            }
-        }
-    }
-    return err_ok();
-}
+/* ---- findings ---- */
 
 static void note_decided(const struct planner *pl, const struct period *p, const char *id)
 {
@@ -472,8 +311,8 @@ static err compare_with_claims(struct cases *c, struct period *p, bool *ret_same
             }
         }
     }
-    *ret_same =
-        p->recorded != NULL && !adds_days(p, &claimed) && !changes_days(p, &claimed, is_same_day);
+    *ret_same = p->recorded != NULL && !period_adds_days(p, &claimed) &&
+                !period_changes_days(p, &claimed, care_day_is_recorded);
     return err_ok();
 }
 
@@ -485,10 +324,11 @@ static err decide_sheet(const struct planner *pl, struct period *p)
         sheet = sheet->next;
     }
     TRY(compare_with_claims(pl->cases, p, &is_claimed_so));
-    const bool is_changed = sheet != NULL && changes_days(p, &sheet->days, is_same_sheet_day);
+    const bool is_changed =
+        sheet != NULL && period_changes_days(p, &sheet->days, care_day_is_on_sheet);
     const bool is_returned = sheet != NULL && sheet->is_returned && p->recorded == NULL;
     /* No day of a returned timesheet is kept. */
-    const bool is_same_sheet = sheet != NULL && !is_changed && !adds_days(p, &sheet->days) &&
+    const bool is_same_sheet = sheet != NULL && !is_changed && !period_adds_days(p, &sheet->days) &&
                                (!is_returned || p->day_count == sheet->days.count);
     if (sheet != NULL && !is_returned && !keep_days(pl, p, &sheet->days)) {
         return err_ok();
@@ -562,7 +402,7 @@ static bool has_own_draft(const struct case_claim *claim)
 
 static bool is_same_draft(const struct period *p)
 {
-    return p->recorded->draft != NULL && is_same(p, &p->recorded->draft->days);
+    return p->recorded->draft != NULL && period_is_same(p, &p->recorded->draft->days);
 }
 
 static err decide_correction(const struct planner *pl, struct period *p)
@@ -595,7 +435,8 @@ void period_file_again(struct period *p)
 static bool only_adds_days(const struct period *p)
 {
     const struct case_claim *old = p->recorded;
-    return strcmp(old->status, "held") == 0 && !changes_days(p, &old->days, is_same_day) &&
+    return strcmp(old->status, "held") == 0 &&
+           !period_changes_days(p, &old->days, care_day_is_recorded) &&
            (!old->is_proposed || (old->is_paper && old->proposal == 1));
 }
 
@@ -606,7 +447,7 @@ static err may_undo_correction(struct cases *c, const struct period *p, bool *re
     const struct case_claim *old = p->recorded;
     int64_t next = 1;
     *ret = false;
-    if (has_own_draft(old) ? is_same_draft(p) : is_same(p, &old->days)) {
+    if (has_own_draft(old) ? is_same_draft(p) : period_is_same(p, &old->days)) {
         return err_ok();
     }
     for (size_t i = 0; i < p->day_count && has_own_draft(old); i++) {
@@ -614,7 +455,7 @@ static err may_undo_correction(struct cases *c, const struct period *p, bool *re
                                 case_day_find(&old->draft->days, p->days[i]->day) == NULL;
         *ret |= is_removed;
     }
-    *ret |= has_own_draft(old) && changes_days(p, &old->draft->days, is_same_day);
+    *ret |= has_own_draft(old) && period_changes_days(p, &old->draft->days, care_day_is_recorded);
     TRY(cases_next_correction(c, old, &next));
     *ret |= next > 1;
     return err_ok();
@@ -657,7 +498,7 @@ static err decide_claim(const struct planner *pl, struct period *p)
         note_corrected(pl, p);
         return err_ok();
     }
-    const bool is_unchanged = is_same(p, &old->days);
+    const bool is_unchanged = period_is_same(p, &old->days);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
     if (is_withdrawn && is_unchanged && !replaces) {
         find_note(pl->findings, &p->days[0]->at, bytes_text(old->id),
@@ -722,23 +563,6 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
     }
     for (size_t i = 0; i < ret->count; i++) {
         TRY(decide(&p, &ret->periods[i]));
-    }
-    return err_ok();
-}
-
-err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings *f)
-{
-    const struct planner p = {.cases = c, .findings = f, .plan = plan};
-    for (size_t i = 0; i < plan->count; i++) {
-        struct period *one = &plan->periods[i];
-        const bool claims = period_is_filed(one) || one->action == PERIOD_CORRECT;
-        for (const struct case_sheet *s = one->agreement->sheets; s != NULL && claims;
-             s = s->next) {
-            compare_with_sheet(&p, one, s);
-        }
-        if (claims) {
-            TRY(compare_with_other_agreements(&p, one));
-        }
     }
     return err_ok();
 }

@@ -61,10 +61,6 @@ struct hours_plan {
 err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
                     struct findings *f, struct hours_plan *ret) ERR_MUST_USE;
 
-/* Once the actions are settled. Notes where the days that are sent differ from a timesheet, or are
- * also claimed under another agreement. */
-err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings *f) ERR_MUST_USE;
-
 /* The period of a recorded claim, or NULL. */
 const struct period *hours_plan_find(const struct hours_plan *plan, const struct case_claim *claim);
 
