@@ -318,9 +318,15 @@ async function caseload(north, payer) {
   await expect(rowWith(north, north.t("care.caseload.name.amount"))).toContainText(euros(north, 3500));
   await expect(north.control("confirm")).toHaveCount(0); // until she gives a reason
   await look(north, "18-changes");
-  await north.press(north.getByRole("checkbox", { name: north.t("care.ask.only-new") }));
+  await expect(rowWith(north, north.t("care.caseload.past"))).toContainText("betaalde dagen");
+  await north.upload("care.caseload.file", fileOf("rate.csv", { ...cells, "Hourly rate (EUR)": 16 }));
+  await north.getByLabel(north.t("care.ask.terms_from")).fill(dayOf(1));
   await north.press("community.check_again");
-  await expect(rowWith(north, north.t("care.caseload.held"))).toContainText("alleen wat nieuw is");
+  await expect(rowWith(north, north.t("care.caseload.name.rate"))).toContainText(north.t("care.caseload.name.new_wording_from"));
+  await north.upload("care.caseload.file", fileOf("next.csv", { ...cells, "Agreement number": "Z8", "Agreement first day": dayOf(1) }));
+  await north.getByLabel(north.t("care.ask.ended", { name: "" }).trim()).fill(dayOf(1, 0));
+  await north.press("community.check_again");
+  await expect(rowWith(north, north.t("care.caseload.name.last_day"))).toContainText(".z7");
   const renamed = readFileSync(fileOf("renamed.csv", cells), "utf8").replace("Client number", "Dossier");
   await north.upload("care.caseload.file", stage.scratch("renamed.csv", renamed));
   await north.choose("community.column.client", "Dossier");

@@ -21,9 +21,11 @@ enum { REASON_BYTES_MAX = 200 }; /* of a correction in the contract */
 static const struct option OPTIONS[] = {
     {"as", "PARTY", "the funder; default: the profile's party, or the scheme's office", false},
     {"funder", "PARTY", "after a merger or handover, the funder whose numbers the file has", false},
-    {"reason", "TEXT", "also change what is recorded; the clients read this text", false},
-    {"only-new", NULL, "add what is new, and only show other changes", false},
-    {"overwrite", NULL, "also make the changes that seem to undo later ones", false},
+    {"reason", "TEXT", "also change the past; a client reads it for her corrected agreement",
+     false},
+    {"from", "DATE", "first day of changed terms whose row has kept its first day", false},
+    {"ended", "NAME=DATE", "last day of a budget, agreement or representative that the file lacks",
+     true},
     {"people-out", "FILE", "the people file for the payer; default: NAME-people.csv", false},
     {"blank", "FILE", "write the headings and an example row as CSV, and do nothing else", false},
     {"column", "NAME=HEADING", "read this value from that column; NAME= says there is none", true},
@@ -126,9 +128,35 @@ static bool serves_city(struct import *m)
            json_object_get(m->recorded.admitted, city) == NULL;
 }
 
+static err read_days(struct import *m)
+{
+    struct session *s = &m->session;
+    struct case_plan *p = &m->plan;
+    const char *from = given_value(m->given, "from");
+    p->has_terms_from = from != NULL;
+    if (from != NULL && civil_day_parse(bytes_text(from), &p->terms_from) != NUM_OK) {
+        return err_fail(&s->why, ERR_INVALID, "--from needs a date such as 2027-01-01");
+    }
+    const struct option_values given = given_all(m->given, "ended");
+    struct case_end *ends = arena_new(&s->profile.arena, given.count + 1, sizeof *ends);
+    for (size_t i = 0; i < given.count; i++) {
+        const char *text = given.items[i];
+        const char *sign = strrchr(text, '=');
+        if (sign == NULL || civil_day_parse(bytes_text(sign + 1), &ends[i].last_day) != NUM_OK) {
+            return err_fail(&s->why, ERR_INVALID,
+                            "--ended needs a name and a date, such as dam.wmo.r17=2027-01-31");
+        }
+        ends[i].name = arena_text(&s->profile.arena, bytes_of(text, (size_t)(sign - text)));
+    }
+    p->ends = ends;
+    p->end_count = given.count;
+    return err_ok();
+}
+
 static err make_plan(struct import *m)
 {
     struct case_plan *p = &m->plan;
+    TRY(claimed_read(&m->scheme.parts[SCHEME_CARE], &p->claimed));
     /* Before the plan adds the file's agreements, which could name anybody. */
     json_auto_t *known = recorded_people(&m->recorded);
     json_auto_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
@@ -179,19 +207,17 @@ static err carry_out(struct import *m)
     if (m->options.check && !m->options.write_unsigned) {
         m->report.end = IMPORT_TRIED;
     } else if (m->plan.needs_reason) {
-        find_fault(
-            &m->findings, NULL, bytes_of(NULL, 0),
-            "this file changes what is recorded, and may be older than the ledger; check the "
-            "changes, then give --reason TEXT to make them, or --only-new to leave them out");
+        find_fault(&m->findings, NULL, bytes_of(NULL, 0),
+                   "this file changes the past, and may be older than the ledger; check the marked "
+                   "changes, then correct their rows, or give --reason TEXT to make them");
         findings_suggest(&m->findings, "reason", NULL);
-        findings_suggest(&m->findings, "only-new", NULL);
         return err_ok();
     } else {
         TRY(case_files_write(&m->files, &m->plan, &m->session.why));
         TRY(case_send_events(&m->plan, &m->scheme, m->options.write_unsigned, &m->report.sent));
         m->report.end = m->options.write_unsigned ? IMPORT_WRITTEN : IMPORT_SENT;
     }
-    m->code = m->report.sent.rejected > 0 || m->plan.has_doubts ? EXIT_REFUSED : EXIT_DONE;
+    m->code = m->report.sent.rejected > 0 ? EXIT_REFUSED : EXIT_DONE;
     return err_ok();
 }
 
@@ -201,6 +227,7 @@ static err import(struct import *m)
     TRY(scheme_require_current(&m->scheme));
     TRY(choose_funder(m));
     TRY(law_ledger_day(&m->session, &m->plan.today));
+    TRY(read_days(m));
     TRY(read_file(m));
     if (m->findings.fault_count <= 0) {
         TRY(make_plan(m));
@@ -243,9 +270,8 @@ static int run(const struct given *g)
     m.plan = (struct case_plan){.file = &m.file,
                                 .recorded = &m.recorded,
                                 .findings = &m.findings,
-                                .reason = reason,
-                                .only_new = given_has(g, "only-new"),
-                                .overwrite = given_has(g, "overwrite")};
+                                .numbering = &m.numbering,
+                                .reason = reason};
     const int code = session_open(g, &m.session);
     if (code != EXIT_DONE) {
         return code;
@@ -282,8 +308,9 @@ const struct command CARE_IMPORT_CASELOAD = {
     "French headings; --blank writes an example. Client 17 becomes the party FUNDER.c17.\n"
     "Write id:NAME for a party, budget or agreement that somebody else has entered.\n"
     "Names, addresses and accounts stay off the ledger, in a people file for the payer.\n\n"
-    "All rows are checked before anything is sent. Importing a file again changes nothing,\n"
-    "and neither do missing rows. A change of what is recorded is shown, and needs --reason.\n\n"
+    "All rows are checked before anything is sent. Importing a file again changes nothing.\n"
+    "A client's rows state her whole case: if they lack something that runs, the import asks\n"
+    "when it ended. A change that reaches claimed or paid days needs --reason.\n\n"
     "Names for --column and --arg: client, died, moves_to; representative, relation,\n"
     "representative_first_day, representative_last_day; budget, law, budget_first_day,\n"
     "budget_last_day, amount, spent, paid_through, any_period, short, late, excess_hours,\n"
@@ -294,5 +321,5 @@ const struct command CARE_IMPORT_CASELOAD = {
     "  concordat care import caseload --blank caseload.csv\n"
     "  concordat care import caseload city.care caseload.xlsx --dry-run\n"
     "  concordat care import caseload city.care caseload.xlsx --arg paid_through=2026-12-31\n"
-    "  concordat care import caseload city.care caseload.xlsx --reason 'Rates of 2027'\n",
+    "  concordat care import caseload city.care caseload.xlsx --from 2027-01-01\n",
     run};

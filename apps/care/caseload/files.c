@@ -110,7 +110,7 @@ static void compare_person(struct case_plan *p, const struct person *was, const 
     const char *name = is->cells[PEOPLE_NAME];
     const bool is_renamed =
         name_was[0] != '\0' && name[0] != '\0' && !same_person_names_equal(name_was, name);
-    struct change change = {"person", party, json_array(), NULL, true};
+    const struct change change = {.what = "person", .id = party, .fields = json_array()};
     if (is_renamed && is_confirmed(p, party)) {
         case_plan_compare(change.fields, "name", name_was, name);
     } else if (is_renamed) {

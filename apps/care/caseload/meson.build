@@ -1,6 +1,7 @@
 care_app_sources += files(
   'caseload.c',
   'cells.c',
+  'claimed.c',
   'cmd_export_caseload.c',
   'cmd_import_caseload.c',
   'fact.c',
@@ -14,6 +15,8 @@ care_app_sources += files(
   'plan_agreement.c',
   'plan_budget.c',
   'plan_mandate.c',
+  'plan_move.c',
+  'plan_omitted.c',
   'recorded.c',
   'report.c',
   'same_person.c',

@@ -79,14 +79,20 @@ bool numbering_means(const struct numbering *n, enum case_subject subject, const
     return numbering_find(n, &search, a) > 0;
 }
 
-bool numbering_is_strange(const struct numbering *n, enum case_subject subject, const char *name,
-                          struct arena *a)
+bool numbering_is_own(const struct numbering *n, enum case_subject subject, const char *name,
+                      struct arena *a)
 {
     const char *dot = strrchr(name, '.');
     if (dot == NULL || dot[1] == '\0') {
         return false;
     }
     const size_t letters = subject <= OF_CAREGIVER;
+    return numbering_means(n, subject, dot + 1 + letters, name, a);
+}
+
+bool numbering_is_strange(const struct numbering *n, enum case_subject subject, const char *name,
+                          struct arena *a)
+{
     const struct numbering others = {.funders = n->strangers, .count = n->stranger_count};
-    return numbering_means(&others, subject, dot + 1 + letters, name, a);
+    return numbering_is_own(&others, subject, name, a);
 }

@@ -42,6 +42,10 @@ size_t numbering_find(const struct numbering *n, struct number_search *search, s
 bool numbering_means(const struct numbering *n, enum case_subject subject, const char *number,
                      const char *name, struct arena *a);
 
+/* Whether a full name is from the series of one of the funders. */
+bool numbering_is_own(const struct numbering *n, enum case_subject subject, const char *name,
+                      struct arena *a);
+
 /* Whether a full name is from the series of one of the strangers. */
 bool numbering_is_strange(const struct numbering *n, enum case_subject subject, const char *name,
                           struct arena *a);

@@ -29,7 +29,8 @@ static bool follows(struct budget_spans all, const struct budget_span *later,
     return true;
 }
 
-struct paid_twice paid_days_find(struct budget_spans all, const struct budget_span *budget)
+struct paid_twice paid_days_find(struct budget_spans all, const struct budget_span *budget,
+                                 const char *law)
 {
     const struct budget_span *const end = all.items + all.count;
     int64_t barred =
@@ -43,7 +44,8 @@ struct paid_twice paid_days_find(struct budget_spans all, const struct budget_sp
     for (const struct budget_span *other = all.items; other < end; other++) {
         const int64_t through =
             other->paid_through < budget->last ? other->paid_through : budget->last;
-        if (through > found.through && through >= other->first) {
+        if (through > found.through && through >= other->first &&
+            (law == NULL || strcmp(other->law, law) == 0)) {
             found = (struct paid_twice){other, through};
         }
     }

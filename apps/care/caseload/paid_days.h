@@ -22,7 +22,9 @@ struct paid_twice {
     int64_t through;
 };
 
-/* The last such day that the contract lets `budget` pay. `all` are the client's, and include it. */
-struct paid_twice paid_days_find(struct budget_spans all, const struct budget_span *budget);
+/* The last such day that the contract lets `budget` pay. `all` are the client's, and include it.
+ * Only budgets under `law` count, unless that is NULL. */
+struct paid_twice paid_days_find(struct budget_spans all, const struct budget_span *budget,
+                                 const char *law);
 
 #endif

@@ -40,47 +40,36 @@ bool case_plan_compare(json_t *fields, const char *field, const char *old, const
     return differs;
 }
 
+bool change_needs_reason(const struct change *change)
+{
+    return change->doubt != NULL || days_exist(days_shared(change->days, change->decided));
+}
+
+/* How the change alters the past, or NULL. */
+static const char *past_text(struct arena *a, const struct change *change)
+{
+    const struct days reached = days_shared(change->days, change->decided);
+    if (!days_exist(reached)) {
+        return change->doubt;
+    }
+    return arena_printf(a, "this reaches claimed or paid days from %s to %s",
+                        case_day_text(a, reached.first), case_day_text(a, reached.before - 1));
+}
+
 bool case_plan_change(struct case_plan *p, const struct case_record *record, struct change change)
 {
     if (json_array_size(change.fields) == 0) {
         json_decref(change.fields);
         return false;
     }
-    const char *held_back = p->overwrite ? NULL : change.doubt;
-    p->has_doubts |= held_back != NULL && (change.is_addition || !p->only_new);
-    if (held_back == NULL && p->only_new && !change.is_addition) {
-        held_back = "--only-new was given";
-    }
     json_array_append_new(p->changes,
-                          json_pack("{sI ss ss so ss*}", "line", (json_int_t)record->line, "what",
-                                    change.what, "id", change.id, "fields", change.fields,
-                                    "held_back", held_back));
-    p->held_back += held_back != NULL;
-    p->needs_reason |= held_back == NULL && !change.is_addition && p->reason == NULL;
-    return held_back == NULL;
-}
-
-struct plan_mark case_plan_mark(const struct case_plan *p)
-{
-    return (struct plan_mark){p->count, json_array_size(p->changes), p->needs_reason,
-                              p->affects_claims};
-}
-
-void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char *why)
-{
-    while (p->count > mark.events) {
-        json_decref(p->events[--p->count].args);
-    }
-    for (size_t i = mark.changes; i < json_array_size(p->changes); i++) {
-        json_t *change = json_array_get(p->changes, i);
-        if (json_object_get(change, "held_back") == NULL) {
-            json_set_text(change, "held_back", why);
-            p->held_back++;
-        }
-    }
-    p->has_doubts |= !p->only_new;
-    p->needs_reason = mark.needs_reason;
-    p->affects_claims = mark.affects_claims;
+                          json_pack("{sI ss ss ss* so ss*}", "line", (json_int_t)record->line,
+                                    "what", change.what, "id", change.id, "client",
+                                    record->client != NULL ? record->client->key : NULL, "fields",
+                                    change.fields, "past", past_text(&p->arena, &change)));
+    p->needs_reason |= change_needs_reason(&change) && p->reason == NULL;
+    p->affects_claims |= days_exist(days_shared(change.days, change.decided));
+    return true;
 }
 
 const char *case_plan_commit(struct case_plan *p, const struct case_record *record, const char *id)
@@ -105,19 +94,26 @@ const char *case_plan_commit(struct case_plan *p, const struct case_record *reco
     return arena_text(&p->arena, bytes_text(texts[0]));
 }
 
-/* An empty cell withdraws nothing: most exports simply lack the date. */
+/* An empty cell withdraws a death, and a file without that column says nothing. */
 static void plan_death(struct case_plan *p, const struct case_record *client)
 {
     const struct fact *died = client->facts[CASE_DIED];
-    const bool is_new = json_object_get(p->recorded->parties, client->key) == NULL;
-    struct change change = {"client", client->key, json_array(), NULL, is_new};
-    case_plan_compare(change.fields, "died",
-                      json_get_text(json_object_get(p->recorded->deaths, client->key), "day"),
-                      died->text);
+    const json_t *was = json_object_get(p->recorded->deaths, client->key);
+    const int64_t day = died != NULL ? died->number : CIVIL_DAY_MAX;
+    const struct change change = {.what = "client",
+                                  .id = client->key,
+                                  .fields = json_array(),
+                                  .days = days_between(recorded_day(was, "day") + 1, day + 1),
+                                  .decided = p->claimed_days,
+                                  .doubt = day > recorded_day(was, "day") ? "her death is recorded"
+                                                                          : NULL};
+    case_plan_compare(change.fields, "died", json_get_text(was, "day"),
+                      died != NULL ? died->text : "");
     if (case_plan_change(p, client, change)) {
-        case_plan_add(p, client, SCHEME_MANDATES, "note_death",
-                      json_pack("{ss ss}", "holder", client->key, "died", died->text));
-        p->affects_claims |= !is_new;
+        case_plan_add(
+            p, client, SCHEME_MANDATES, "note_death",
+            json_pack("{ss ss*}", "holder", client->key, "died", died != NULL ? died->text : NULL));
+        p->affects_claims |= days_exist(p->claimed_days);
     }
 }
 
@@ -171,26 +167,42 @@ static void check_client(struct case_plan *p, const struct case_record *client, 
     }
 }
 
-/* The rows by holder and id, as a new object. */
-static json_t *budgets_by_holder(const struct recorded *r)
+/* The recorded budgets or agreements by holder and id, as a new object. */
+static json_t *by_holder(json_t *records)
 {
     json_t *holders = json_object();
     const char *id;
-    json_t *budget;
-    json_object_foreach(r->budgets, id, budget)
+    json_t *one;
+    json_object_foreach(records, id, one)
     {
-        const char *holder = json_get_text(budget, "holder");
+        const json_t *wording = json_array_get(json_object_get(one, "wordings"), 0);
+        const char *holder = json_get_text(wording != NULL ? wording : one, "holder");
         if (json_object_get(holders, holder) == NULL) {
             json_object_set_new(holders, holder, json_object());
         }
-        json_object_set(json_object_get(holders, holder), id, budget);
+        json_object_set(json_object_get(holders, holder), id, one);
     }
     return holders;
 }
 
-static void plan_client(struct case_plan *p, const struct case_record *client, json_t *budgets)
+static void find_decided_days(struct case_plan *p, json_t *budgets)
+{
+    const char *id;
+    const json_t *budget;
+    p->opened_days = p->claimed_days = (struct days){0};
+    json_object_foreach(budgets, id, budget)
+    {
+        p->opened_days = days_joined(p->opened_days, case_plan_opened_days(budget));
+        p->claimed_days = days_joined(p->claimed_days, claimed_from_budget(&p->claimed, id));
+    }
+}
+
+static void plan_client(struct case_plan *p, const struct case_record *client, json_t *budgets,
+                        json_t *agreements)
 {
     p->totals.clients++;
+    find_decided_days(p, budgets);
+    case_plan_omitted(p, client, budgets, agreements);
     case_plan_budgets(p, client, budgets);
     for (const struct case_record *a = client->agreements; a != NULL; a = a->next) {
         p->totals.agreements++;
@@ -203,41 +215,8 @@ static void plan_client(struct case_plan *p, const struct case_record *client, j
     if (client->facts[CASE_MOVES_TO] != NULL) {
         case_plan_move(p, client);
     }
-    if (client->facts[CASE_DIED] != NULL) {
+    if (client->facts[CASE_DIED] != NULL || p->file->has[CASE_DIED]) {
         plan_death(p, client);
-    }
-}
-
-static const char *pair_of(struct case_plan *p, const char *holder, const char *caregiver)
-{
-    return arena_printf(&p->arena, "%s %s", holder, caregiver);
-}
-
-/* Under a new number, the same days could be claimed once for each agreement. */
-static void report_second_agreements(struct case_plan *p)
-{
-    json_auto_t *newest = json_object();
-    const char *id;
-    const json_t *agreement;
-    json_object_foreach(p->recorded->agreements, id, agreement)
-    {
-        const json_t *wordings = json_object_get(agreement, "wordings");
-        json_t *w = json_array_get(wordings, json_array_size(wordings) - 1);
-        json_object_set(newest,
-                        pair_of(p, json_get_text(w, "holder"), json_get_text(w, "caregiver")), w);
-    }
-    for (const struct case_record *c = p->file->clients; c != NULL; c = c->next) {
-        for (const struct case_record *a = c->agreements; a != NULL; a = a->next) {
-            const struct fact *const *facts = a->wordings->facts;
-            const json_t *other =
-                json_object_get(newest, pair_of(p, c->key, facts[CASE_CAREGIVER]->text));
-            if (other != NULL && json_object_get(p->recorded->agreements, a->key) == NULL &&
-                recorded_day(other, "until") >= facts[CASE_AGREEMENT_FIRST]->number) {
-                find_warning(p->findings, PLAN_AT(p, a), bytes_text(json_get_text(other, "id")),
-                             "the client already has this agreement with the same caregiver; if it "
-                             "is the one that is meant, write id: and its id as the number");
-            }
-        }
     }
 }
 
@@ -249,13 +228,14 @@ void case_plan_make(struct case_plan *p)
     p->changes = json_array();
     p->moves = json_array();
     p->unmanaged = json_array();
-    report_second_agreements(p);
     json_auto_t *own = own_clients(p->recorded);
-    json_auto_t *budgets = budgets_by_holder(p->recorded);
+    json_auto_t *budgets = by_holder(p->recorded->budgets);
+    json_auto_t *agreements = by_holder(p->recorded->agreements);
     for (const struct case_record *client = p->file->clients; client != NULL;
          client = client->next) {
         const size_t first = p->count;
-        plan_client(p, client, json_object_get(budgets, client->key));
+        plan_client(p, client, json_object_get(budgets, client->key),
+                    json_object_get(agreements, client->key));
         if (enters_something(p, first)) {
             check_client(p, client, own);
         }
@@ -271,6 +251,7 @@ void case_plan_done(struct case_plan *p)
     json_decref(p->changes);
     json_decref(p->moves);
     json_decref(p->unmanaged);
+    claimed_done(&p->claimed);
     buf_done(&p->salts);
     arena_done(&p->arena);
     *p = (struct case_plan){0};

@@ -1,12 +1,14 @@
 /* The events that make the ledger state what a caseload states. They depend only on the two, so a
  * repeated import plans nothing, and an interrupted one plans the rest.
  *
- * A file does not say how old it is. So what is new is sent; a change of what is recorded needs a
- * reason; and a change that seems to undo a later one is held back unless the user insists. */
+ * A file says how things are from now on. A change needs a reason if it reaches days that are
+ * decided, which means claimed or paid, or if it undoes a later change. A reason never chooses the
+ * day from which a change applies. */
 #ifndef APPS_CARE_CASELOAD_PLAN_H
 #define APPS_CARE_CASELOAD_PLAN_H
 
 #include "apps/care/caseload/caseload.h"
+#include "apps/care/caseload/claimed.h"
 #include "apps/care/caseload/recorded.h"
 #include "cli/common/option_values.h"
 
@@ -27,28 +29,40 @@ struct plan_totals {
     int64_t granted, spent; /* cents, of the file's budgets after the import */
 };
 
+/* The last day of a budget, agreement or representative that the file lacks. */
+struct case_end {
+    const char *name;
+    int32_t last_day;
+};
+
 struct case_plan {
     /* Set by the caller. */
     const struct caseload *file;
     struct recorded *recorded; /* planned wordings are added to it */
+    struct claimed claimed;    /* the plan frees it */
+    const struct numbering *numbering;
     struct findings *findings;
     const char *funder;
     bool serves_city;           /* it is an office that reviews jointly with another party */
     const char *reason;         /* or NULL */
     const json_t *stored_names; /* by party: those that the funder may read */
     const struct option_values *same_people; /* who may have another name, or "*" */
-    bool only_new, overwrite;
+    const struct case_end *ends;
+    size_t end_count;
+    bool has_terms_from;
+    int32_t terms_from; /* the first day of changed terms whose row gives none */
     int32_t today;
     int64_t longest_years;
 
     struct planned_event *events; /* owned */
     size_t count;
     struct plan_totals totals;
-    json_t *changes;   /* [{line, what, id, fields: [{field, old, new}], held_back?: why}] */
+    json_t *changes;   /* [{line, what, id, client?, fields: [{field, old, new}], past?: how}] */
     json_t *moves;     /* [{client, funder, last_day, agreements: [{id, caregiver}]}] */
     json_t *unmanaged; /* ids in full of agreements that the funder does not read */
-    size_t held_back;
-    bool has_doubts; /* something is held back, and not because of only_new */
+    /* Of the client who is being planned: the days that her budgets paid before they came here, and
+     * those of their claims. */
+    struct days opened_days, claimed_days;
     bool needs_reason, affects_claims;
     struct buf salts; /* CSV rows that open the commitments of the events */
     struct arena arena;
@@ -67,9 +81,24 @@ void case_plan_done(struct case_plan *p);
 /* `rows` has the client's recorded budgets by id, or is NULL. */
 void case_plan_budgets(struct case_plan *p, const struct case_record *client, json_t *rows);
 
+/* Comes before her other events. `agreements` has her recorded ones by id, or is NULL. */
+void case_plan_omitted(struct case_plan *p, const struct case_record *client, json_t *budgets,
+                       json_t *agreements);
+
 void case_plan_agreement(struct case_plan *p, const struct case_record *agreement);
 void case_plan_move(struct case_plan *p, const struct case_record *client);
 void case_plan_mandate(struct case_plan *p, const struct case_record *mandate);
+
+/* Ends the attestation `was` after that day. */
+void case_plan_shorten_mandate(struct case_plan *p, const struct case_record *m, const json_t *was,
+                               int32_t last);
+
+/* The days that a recorded budget paid before it came here. */
+struct days case_plan_opened_days(const json_t *budget);
+
+/* The decided days of a recorded budget or agreement of the client who is being planned. */
+struct days case_plan_budget_decided(const struct case_plan *p, const json_t *budget);
+struct days case_plan_agreement_decided(const struct case_plan *p, const char *id);
 
 /* The last day that the budget paid before it came here, by the file or else by the ledger;
  * CIVIL_DAY_MIN if there is none. It may lie after the budget's end. */
@@ -84,24 +113,16 @@ bool case_plan_compare(json_t *fields, const char *field, const char *old, const
 
 struct change {
     const char *what, *id;
-    json_t *fields;    /* from case_plan_compare; case_plan_change takes the reference */
-    const char *doubt; /* why it seems to undo something, or NULL */
-    bool is_addition;  /* it replaces nothing, and so needs no reason */
+    json_t *fields;      /* from case_plan_compare; case_plan_change takes the reference */
+    struct days days;    /* that it reaches */
+    struct days decided; /* of its subject */
+    const char *doubt;   /* why it needs a reason even on other days, or NULL */
 };
 
-/* Reports a change, if it has any field. Returns whether its events are to be added. */
+bool change_needs_reason(const struct change *change);
+
+/* Reports a change, if it has any field, and returns whether it has. */
 bool case_plan_change(struct case_plan *p, const struct case_record *record, struct change change);
-
-/* How far the plan has come. */
-struct plan_mark {
-    size_t events, changes;
-    bool needs_reason, affects_claims;
-};
-
-struct plan_mark case_plan_mark(const struct case_plan *p);
-
-/* Drops the events since the mark, and shows their changes as held back. */
-void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char *why);
 
 /* A new salted commitment to the rows of the record's client, in hexadecimal, for the agreement
  * or mandate with that id. */

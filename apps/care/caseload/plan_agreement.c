@@ -1,5 +1,5 @@
-/* Agreements, their wordings, and their passage to another funder. A wording is a JSON object with
- * the fields of its row, which are also the arguments of its events. */
+/* Agreements and their wordings. A wording is a JSON object with the fields of its row, which are
+ * also the arguments of its events. */
 #include "apps/care/caseload/plan.h"
 
 #include "input/json_access.h"
@@ -25,7 +25,10 @@ struct comparison {
     size_t index;      /* of `was` among the wordings */
     const json_t *was; /* in force on the row's first day, or else the oldest */
     json_t *is;
-    bool is_new; /* this import enters the agreement */
+    const json_t *before; /* the wordings before this import */
+    struct days decided;
+    bool is_new;       /* this import enters the agreement */
+    bool needs_reason; /* of the change whose events are being added */
 };
 
 static json_t *split_kinds(const char *text)
@@ -125,9 +128,49 @@ static const char *effective_end(const struct comparison *c, const json_t *wordi
     return recorded_day(wording, "until") + 1 >= next ? "" : json_get_text(wording, "until");
 }
 
-static bool is_shared(const struct comparison *c)
+/* A funder does not read the claims of another that shares the agreement, so all past days count
+ * then. */
+struct days case_plan_agreement_decided(const struct case_plan *p, const char *id)
 {
-    return json_array_size(json_object_get(c->recorded, "approvals")) > 1;
+    const json_t *recorded = json_object_get(p->recorded->agreements, id);
+    const json_t *oldest = json_array_get(json_object_get(recorded, "wordings"), 0);
+    const struct days past = {recorded_day(oldest, "since"), p->today};
+    return days_joined(claimed_under_agreement(&p->claimed, id),
+                       recorded_is_shared(recorded) ? past : days_shared(past, p->opened_days));
+}
+
+static int32_t first_day(const struct comparison *c, size_t index)
+{
+    return recorded_day(json_array_get(c->wordings, index), "since");
+}
+
+/* The wording that is in force on the day, or else the oldest. */
+static size_t index_on(const struct comparison *c, int64_t day)
+{
+    size_t index = 0;
+    while (index + 1 < json_array_size(c->wordings) && first_day(c, index + 1) <= day) {
+        index++;
+    }
+    return index;
+}
+
+static bool has_terms_of(const struct comparison *c, const struct case_record *row, size_t index)
+{
+    const json_t *was = json_array_get(c->wordings, index);
+    json_auto_t *is = wording_of(c->plan, row, was);
+    json_auto_t *fields =
+        compare_terms(&(struct comparison){.plan = c->plan, .was = was, .is = is});
+    return json_array_size(fields) == 0;
+}
+
+/* The days that the current row speaks of, up to the next row. */
+static struct days days_of_row(const struct comparison *c)
+{
+    const struct fact *last = c->row->facts[CASE_AGREEMENT_LAST];
+    const int64_t end = last != NULL ? last->number : CIVIL_DAY_MAX;
+    const struct case_record *next = c->row->next;
+    return (struct days){c->row->facts[CASE_AGREEMENT_FIRST]->number,
+                         next != NULL ? next->facts[CASE_AGREEMENT_FIRST]->number : end + 1};
 }
 
 static bool file_has_wording(const struct comparison *c, int32_t since)
@@ -151,89 +194,112 @@ static const struct case_record *row_on(const struct comparison *c, int32_t day)
     return is_after || day < row->facts[CASE_AGREEMENT_FIRST]->number ? NULL : row;
 }
 
-/* Whether a recorded wording begins within the file's days, on one on which no row does. */
-static bool is_unlisted(const struct comparison *c, size_t index)
-{
-    const int32_t since = recorded_day(json_array_get(c->wordings, index), "since");
-    return index < json_array_size(c->wordings) && row_on(c, since) != NULL &&
-           !file_has_wording(c, since);
-}
-
-/* Whether the row, whose first day is not recorded, corrects that wording. It does not if the
- * wording has a document of its own, or if the row is what an earlier correction has replaced. */
+/* Whether the row, whose first day is not recorded, corrects that wording. The wording must begin
+ * within the file's days, and have no row. Within another row's days, that row must still have the
+ * terms from before the wording; otherwise it was typed over, and stands for the wording. */
 static bool is_replaced_by_row(const struct comparison *c, size_t index)
 {
-    if (!is_unlisted(c, index)) {
+    if (index >= json_array_size(c->wordings) || file_has_wording(c, first_day(c, index))) {
         return false;
     }
-    const json_t *corrections = json_object_get(c->recorded, "corrections");
-    bool is_doubtful =
-        index > 0 && !json_equal(json_object_get(json_array_get(c->wordings, index), "no"),
-                                 json_object_get(json_array_get(c->wordings, index - 1), "no"));
-    for (size_t i = 0; i < json_array_size(corrections); i++) {
-        is_doubtful |= recorded_day(json_array_get(corrections, i), "since") ==
-                       c->row->facts[CASE_AGREEMENT_FIRST]->number;
-    }
-    return !is_doubtful || c->plan->overwrite;
+    const struct case_record *row = row_on(c, first_day(c, index));
+    return row == c->row || (row != NULL && index > 0 && has_terms_of(c, row, index - 1) &&
+                             !has_terms_of(c, row, index));
 }
 
-static const char *doubt_about(const struct comparison *c, bool ends_otherwise)
+/* Whether the compared wording has a document of its own, or the row is what an earlier correction
+ * has replaced. */
+static bool is_newer_than_row(const struct comparison *c)
 {
-    const json_t *corrections = json_object_get(c->recorded, "corrections");
-    const int32_t end_was = recorded_day(c->was, "until");
-    const int32_t end = recorded_day(c->is, "until");
-    const bool has_other_rate =
-        !json_equal(json_object_get(c->was, "rate"), json_object_get(c->is, "rate"));
-    for (size_t i = 0; i < json_array_size(corrections) && has_other_rate; i++) {
-        const json_t *one = json_array_get(corrections, i);
-        if (json_equal(json_object_get(one, "since"), json_object_get(c->is, "since")) &&
-            json_equal(json_object_get(one, "before"), json_object_get(c->is, "rate"))) {
-            return "this is the rate from before a correction";
+    bool is_newer = c->index > 0 &&
+                    !json_equal(json_object_get(c->was, "no"),
+                                json_object_get(json_array_get(c->wordings, c->index - 1), "no"));
+    JSON_EACH (one, json_object_get(c->recorded, "corrections")) {
+        is_newer |= recorded_day(one, "since") == c->row->facts[CASE_AGREEMENT_FIRST]->number;
+    }
+    return is_newer;
+}
+
+static bool restores_rate(const struct comparison *c)
+{
+    const json_t *rate = json_object_get(c->is, "rate");
+    JSON_EACH (one, json_object_get(c->recorded, "corrections")) {
+        if (json_equal(json_object_get(one, "since"), json_object_get(c->was, "since")) &&
+            json_equal(json_object_get(one, "before"), rate)) {
+            return !json_equal(json_object_get(c->was, "rate"), rate);
         }
     }
-    if (!ends_otherwise || recorded_day(c->is, "since") > end_was) {
-        return NULL;
-    }
+    return false;
+}
+
+static const char *doubt_about_end(const struct comparison *c)
+{
+    const int32_t end_was = recorded_day(c->was, "until");
+    const int32_t end = recorded_day(c->is, "until");
     if (end > end_was && (end == CIVIL_DAY_MAX || end_was < c->plan->today)) {
         return "the agreement was ended";
     }
-    return end < end_was && is_shared(c) ? "this would end it for the other funder too" : NULL;
+    return end < end_was && recorded_is_shared(c->recorded)
+               ? "this would end it for the other funder too"
+               : NULL;
 }
 
+static struct days days_of_moved_end(const struct comparison *c)
+{
+    const struct days moved =
+        days_between(recorded_day(c->was, "until") + 1, recorded_day(c->is, "until") + 1);
+    return c->row->next == NULL ? moved : days_shared(moved, days_of_row(c));
+}
+
+static struct change change_of_terms(const struct comparison *c)
+{
+    return (struct change){.what = "agreement",
+                           .id = c->agreement->key,
+                           .fields = compare_terms(c),
+                           .decided = c->decided};
+}
+
+static bool report_change(struct comparison *c, struct change change)
+{
+    c->needs_reason = change_needs_reason(&change);
+    return case_plan_change(c->plan, c->row, change);
+}
+
+/* The client reads the reason, so it goes only with the changes that need it. */
 static void amend(struct comparison *c, const char *instead_of)
 {
     json_t *corrections = json_object_get(c->recorded, "corrections");
     const json_t *version = json_object_get(c->was, "no");
     const json_int_t no =
         json_get_int(json_array_get(corrections, json_array_size(corrections) - 1), "no") + 1;
-    json_t *args = json_pack(
-        "{ss sI sO ss si ss ss*}", "id", c->agreement->key, "no", no, "document_no", version,
-        "reason", c->plan->reason != NULL ? c->plan->reason : "Imported with the caseload",
-        "minutes", 0, "until", "9999-12-31", "instead_of", instead_of);
+    const char *reason = c->needs_reason ? c->plan->reason : NULL;
+    json_t *args =
+        json_pack("{ss sI sO ss si ss ss*}", "id", c->agreement->key, "no", no, "document_no",
+                  version, "reason", reason != NULL ? reason : "Imported with the caseload",
+                  "minutes", 0, "until", "9999-12-31", "instead_of", instead_of);
     json_object_update(args, c->is);
     case_plan_add(c->plan, c->row, SCHEME_DOCUMENTS, "amend_agreement", args);
     json_array_append_new(corrections, json_pack("{sI}", "no", no));
     inherit(c->is, c->was, "no");
-    c->plan->affects_claims |= !c->is_new;
 }
 
-static void correct_wording(struct comparison *c)
+/* The row has the terms of the compared wording. */
+static void correct_end(struct comparison *c)
 {
-    struct change change = {"agreement", c->agreement->key, compare_terms(c), NULL, false};
-    const bool has_same_terms = json_array_size(change.fields) == 0;
-    const bool ends_otherwise = case_plan_compare(
-        change.fields, "last day", effective_end(c, c->was), effective_end(c, c->is));
-    change.doubt = doubt_about(c, ends_otherwise);
-    if (!case_plan_change(c->plan, c->row, change)) {
+    struct change change = change_of_terms(c);
+    json_object_set(c->is, "since", json_object_get(c->was, "since"));
+    case_plan_compare(change.fields, "last day", effective_end(c, c->was), effective_end(c, c->is));
+    change.days = days_of_moved_end(c);
+    change.doubt = doubt_about_end(c);
+    if (!report_change(c, change)) {
         return;
     }
-    if (has_same_terms && c->index + 1 == json_array_size(c->wordings) &&
+    if (c->index + 1 == json_array_size(c->wordings) &&
         recorded_day(c->is, "until") < recorded_day(c->was, "until")) {
         case_plan_add(
             c->plan, c->row, SCHEME_DOCUMENTS, "close_agreement",
             json_pack("{ss ss}", "id", c->agreement->key, "until", json_get_text(c->is, "until")));
         inherit(c->is, c->was, "no");
-        c->plan->affects_claims = true;
     } else {
         amend(c, NULL);
     }
@@ -244,9 +310,8 @@ static void correct_wording(struct comparison *c)
  * ended. */
 static bool repeats_wording(const struct comparison *c)
 {
-    json_auto_t *fields = compare_terms(c);
-    const bool has_same_terms = json_array_size(fields) == 0;
-    return has_same_terms && recorded_day(c->is, "since") <= recorded_day(c->was, "until") &&
+    return has_terms_of(c, c->row, c->index) &&
+           recorded_day(c->is, "since") <= recorded_day(c->was, "until") &&
            !file_has_wording(c, recorded_day(c->was, "since"));
 }
 
@@ -255,26 +320,27 @@ static void add_or_move_wording(struct comparison *c)
 {
     const int32_t since_was = recorded_day(c->was, "since");
     const int32_t since = recorded_day(c->is, "since");
-    struct change change = {"agreement", c->agreement->key, compare_terms(c), NULL, c->is_new};
     const bool repeats = repeats_wording(c);
     const bool replaces = is_replaced_by_row(c, c->index);
     const bool moves = repeats || replaces;
     /* Each funder's file has its own first day. */
-    if (repeats && is_shared(c) && (c->index == 0 || !replaces)) {
-        json_object_set(c->is, "since", json_object_get(c->was, "since"));
-        json_decref(change.fields);
-        correct_wording(c);
+    if (repeats && recorded_is_shared(c->recorded) && (c->index == 0 || !replaces)) {
         return;
     }
+    struct change change = change_of_terms(c);
     const bool ends_otherwise = case_plan_compare(
         change.fields, "last day", json_get_text(c->was, "until"), json_get_text(c->is, "until"));
     case_plan_compare(change.fields, moves ? "first day" : "new wording from",
                       moves ? json_get_text(c->was, "since") : "", json_get_text(c->is, "since"));
-    change.doubt =
-        c->is_new || file_has_wording(c, since_was) ? NULL : doubt_about(c, ends_otherwise);
-    if (!case_plan_change(c->plan, c->row, change)) {
-        return;
+    change.days = days_joined(repeats ? days_of_moved_end(c) : days_of_row(c),
+                              moves ? days_between(since_was, since) : (struct days){0});
+    if (replaces && is_newer_than_row(c)) {
+        change.doubt = UNLISTED;
+    } else if (ends_otherwise && !c->is_new && !file_has_wording(c, since_was) &&
+               since <= recorded_day(c->was, "until")) {
+        change.doubt = doubt_about_end(c);
     }
+    (void)report_change(c, change);
     amend(c, moves ? json_get_text(c->was, "since") : NULL);
     if (moves) {
         json_array_set(c->wordings, c->index, c->is);
@@ -291,67 +357,152 @@ static void compare_with(struct comparison *c, size_t index)
     c->is = wording_of(c->plan, c->row, c->was);
 }
 
-static void plan_wording(struct comparison *c)
+/* Gives the row a wording that begins on its first day. */
+static void plan_first_day(struct comparison *c)
 {
-    const int64_t since = c->row->facts[CASE_AGREEMENT_FIRST]->number;
-    size_t index = 0;
-    while (recorded_day(json_array_get(c->wordings, index + 1), "since") <= since) {
-        index++;
-    }
-    compare_with(c, index);
-    if (recorded_day(c->was, "since") == since) {
-        correct_wording(c);
+    const int64_t since = days_of_row(c).first;
+    const size_t index = index_on(c, since);
+    if (first_day(c, index) == since) {
         return;
     }
+    compare_with(c, index);
     if (!repeats_wording(c) && !is_replaced_by_row(c, index) && is_replaced_by_row(c, index + 1)) {
         compare_with(c, index + 1);
     }
     add_or_move_wording(c);
 }
 
-/* Returns false if the wording goes on contradicting the file. The contract cannot remove the
- * newest one, so that takes the row's terms. */
-static bool overrule_wording(struct comparison *c, size_t index)
+static bool is_first_day_new(const struct comparison *c)
 {
-    const int32_t since = recorded_day(json_array_get(c->wordings, index), "since");
-    const char *day = case_day_text(&c->plan->arena, since);
-    c->row = row_on(c, since);
-    compare_with(c, index);
-    struct change change = {"agreement", c->agreement->key, compare_terms(c), UNLISTED, false};
-    case_plan_compare(change.fields, "last day", effective_end(c, c->was), effective_end(c, c->is));
-    const bool differs = json_array_size(change.fields) > 0;
-    case_plan_compare(change.fields, "wording from", differs ? day : "", "");
-    if (!case_plan_change(c->plan, c->row, change)) {
-        return !differs;
-    }
-    if (index + 1 == json_array_size(c->wordings)) {
-        json_set_text(c->is, "since", day);
-        amend(c, NULL);
-        json_array_set(c->wordings, index, c->is);
-    } else {
-        amend(c, day);
-        json_array_remove(c->wordings, index);
+    JSON_EACH (one, c->before) {
+        if (recorded_day(one, "since") == days_of_row(c).first) {
+            return false;
+        }
     }
     return true;
 }
 
-/* A part of the changes could leave days at a rate that neither the file nor the ledger had. */
+/* The day from which the row's terms replace those of the compared wording. Returns false if the
+ * user must say it. That is so if an earlier month still waits for its hours, or if this month's
+ * days would go to another caregiver. */
+static bool find_first_day(const struct comparison *c, int64_t *ret)
+{
+    const struct case_plan *p = c->plan;
+    const struct days recorded = {first_day(c, 0), CIVIL_DAY_MAX + 1};
+    const struct days row = days_shared(days_of_row(c), recorded);
+    const int64_t since = first_day(c, c->index);
+    if (is_first_day_new(c)) {
+        *ret = row.first;
+    } else if (p->has_terms_from) {
+        *ret = p->terms_from > row.first ? p->terms_from : row.first;
+    } else if (!days_exist(days_shared(c->decided, (struct days){since, row.before}))) {
+        *ret = since;
+    } else {
+        const bool keeps_caregiver =
+            json_equal(json_object_get(c->was, "caregiver"), json_object_get(c->is, "caregiver"));
+        *ret = c->decided.before;
+        if (*ret < (keeps_caregiver ? civil_day_month(p->today) : p->today)) {
+            return false;
+        }
+    }
+    return *ret < row.before && *ret <= recorded_day(c->is, "until");
+}
+
+/* Gives the row's terms to the days from that one on, up to the compared wording. The contract
+ * cannot remove the newest wording, so that takes them too. */
+static void replace_terms(struct comparison *c, int64_t day)
+{
+    const char *from = case_day_text(&c->plan->arena, day);
+    size_t index = c->index;
+    for (; index > 0 && first_day(c, index) > day; index--) {
+        const char *since = case_day_text(&c->plan->arena, first_day(c, index));
+        const bool is_newest = index + 1 == json_array_size(c->wordings);
+        compare_with(c, index);
+        json_set_text(c->is, "since", is_newest ? since : from);
+        amend(c, is_newest ? NULL : since);
+        if (is_newest) {
+            json_array_set(c->wordings, index, c->is);
+        } else {
+            json_array_remove(c->wordings, index);
+        }
+    }
+    compare_with(c, index);
+    json_set_text(c->is, "since", from);
+    amend(c, NULL);
+    if (first_day(c, index) == day) {
+        json_array_set(c->wordings, index, c->is);
+    } else {
+        json_array_insert(c->wordings, index + 1, c->is);
+    }
+}
+
+static void change_terms(struct comparison *c)
+{
+    const struct days row = days_of_row(c);
+    int64_t day = 0;
+    if (!find_first_day(c, &day)) {
+        find_fault(c->plan->findings, PLAN_AT(c->plan, c->row), bytes_text(c->agreement->key),
+                   "these terms differ from those that are recorded from %s. If they are right, "
+                   "from which of this row's days do they apply? Write that day as the agreement's "
+                   "first day, or give --from YYYY-MM-DD",
+                   json_get_text(c->was, "since"));
+        findings_suggest(c->plan->findings, "from", NULL);
+        return;
+    }
+    struct change change = change_of_terms(c);
+    change.days = (struct days){day, row.before};
+    if (case_plan_compare(change.fields, "last day", effective_end(c, c->was),
+                          effective_end(c, c->is))) {
+        change.days = days_joined(change.days, days_of_moved_end(c));
+        change.doubt = doubt_about_end(c);
+    }
+    case_plan_compare(change.fields, "new wording from", "", case_day_text(&c->plan->arena, day));
+    if (restores_rate(c)) {
+        change.doubt = "this is the rate from before a correction";
+    }
+    for (size_t i = index_on(c, row.first); i < c->index; i++) {
+        change.doubt = has_terms_of(c, c->row, i) ? UNLISTED : change.doubt;
+    }
+    (void)report_change(c, change);
+    replace_terms(c, day);
+}
+
+/* Whether the row was typed over for the newest wording, and now ends before that begins. A
+ * renewal after a gap is no such wording. */
+static bool ends_before_its_terms(const struct comparison *c, size_t latest)
+{
+    const size_t newest = json_array_size(c->wordings) - 1;
+    const int32_t end = recorded_day(json_array_get(c->wordings, latest), "until");
+    const bool has_gap = end + 1 < first_day(c, latest + 1) &&
+                         end != recorded_day(json_array_get(c->wordings, newest), "until");
+    return c->row->next == NULL && !has_gap && !is_first_day_new(c) &&
+           !has_terms_of(c, c->row, latest) && has_terms_of(c, c->row, newest);
+}
+
+/* A row states the latest terms of its days. Earlier wordings within them are history, as after a
+ * rate was typed over. */
+static void plan_terms(struct comparison *c)
+{
+    const size_t latest = index_on(c, days_of_row(c).before - 1);
+    compare_with(c, ends_before_its_terms(c, latest) ? json_array_size(c->wordings) - 1 : latest);
+    if (has_terms_of(c, c->row, c->index)) {
+        correct_end(c);
+    } else {
+        change_terms(c);
+    }
+}
+
 static void plan_wordings(struct comparison *c)
 {
-    const struct plan_mark mark = case_plan_mark(c->plan);
     json_auto_t *before = json_copy(c->wordings);
-    bool agrees = true;
+    c->before = before;
     for (c->row = c->agreement->wordings; c->row != NULL; c->row = c->row->next) {
-        plan_wording(c);
+        plan_first_day(c);
     }
-    for (size_t i = json_array_size(c->wordings); i > 0; i--) {
-        agrees &= !is_unlisted(c, i - 1) || overrule_wording(c, i - 1);
+    for (c->row = c->agreement->wordings; c->row != NULL; c->row = c->row->next) {
+        plan_terms(c);
     }
-    if (!agrees) {
-        case_plan_hold_back(c->plan, mark, UNLISTED);
-        json_array_clear(c->wordings);
-        json_array_extend(c->wordings, before);
-    }
+    c->before = NULL;
     json_decref(c->is);
 }
 
@@ -383,6 +534,8 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     }
     if (c.is_new) {
         c.recorded = enter(p, agreement);
+    } else {
+        c.decided = case_plan_agreement_decided(p, agreement->key);
     }
     c.wordings = json_object_get(c.recorded, "wordings");
     if (strcmp(json_get_text(json_array_get(c.wordings, 0), "holder"), agreement->client->key) !=
@@ -400,82 +553,4 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
         find_note(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
                   "the ledger has a later wording of this agreement, which stays");
     }
-}
-
-/* ---- moves ---- */
-
-static void share(struct case_plan *p, const struct case_record *agreement, const char *funder)
-{
-    const json_t *approvals =
-        json_object_get(json_object_get(p->recorded->agreements, agreement->key), "approvals");
-    for (size_t i = 0; i < json_array_size(approvals); i++) {
-        if (strcmp(json_get_text(json_array_get(approvals, i), "funder"), funder) == 0) {
-            return;
-        }
-    }
-    struct change change = {"agreement", agreement->key, json_array(), NULL, false};
-    case_plan_compare(change.fields, "shared with", "", funder);
-    if (case_plan_change(p, agreement, change)) {
-        case_plan_add(
-            p, agreement, SCHEME_DOCUMENTS, "share_agreement",
-            json_pack("{ss ss sb}", "id", agreement->key, "funder", funder, "shared", true));
-    }
-}
-
-static void refer(struct case_plan *p, const struct case_record *client, const char *funder)
-{
-    if (json_object_get(json_object_get(p->recorded->referred, client->key), funder) != NULL) {
-        return;
-    }
-    struct change change = {"client", client->key, json_array(), NULL, false};
-    case_plan_compare(change.fields, "referred to", "", funder);
-    if (case_plan_change(p, client, change)) {
-        case_plan_add(
-            p, client, SCHEME_CARE, "refer",
-            json_pack("{ss ss sb}", "holder", client->key, "to_funder", funder, "referred", true));
-    }
-}
-
-/* The last day that was paid before her budgets came here, if that is after last_day; else NULL. */
-static const char *paid_beyond(struct case_plan *p, const struct case_record *client,
-                               int64_t last_day)
-{
-    int64_t latest = last_day;
-    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
-        const int64_t paid = case_plan_paid_through(p, b);
-        if (paid > latest) {
-            latest = paid;
-        }
-    }
-    return latest > last_day ? case_day_text(&p->arena, latest) : NULL;
-}
-
-void case_plan_move(struct case_plan *p, const struct case_record *client)
-{
-    const char *funder = client->facts[CASE_MOVES_TO]->text;
-    const struct fact *last_day = client->budgets->facts[CASE_BUDGET_LAST];
-    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
-        if (b->facts[CASE_BUDGET_LAST]->number > last_day->number) {
-            last_day = b->facts[CASE_BUDGET_LAST];
-        }
-    }
-    refer(p, client, funder);
-    json_t *shared = json_array();
-    for (const struct case_record *a = client->agreements; a != NULL; a = a->next) {
-        const json_t *wordings =
-            json_object_get(json_object_get(p->recorded->agreements, a->key), "wordings");
-        const json_t *newest = json_array_get(wordings, json_array_size(wordings) - 1);
-        if (recorded_day(newest, "until") <= last_day->number) {
-            find_note(p->findings, PLAN_AT(p, a), bytes_text(a->key),
-                      "this agreement ends before the move, so the new funder does not get it");
-            continue;
-        }
-        share(p, a, funder);
-        json_array_append_new(shared, json_pack("{ss ss}", "id", a->key, "caregiver",
-                                                json_get_text(newest, "caregiver")));
-    }
-    json_array_append_new(p->moves, json_pack("{ss ss ss ss* so}", "client", client->key, "funder",
-                                              funder, "last_day", last_day->text, "paid_through",
-                                              paid_beyond(p, client, last_day->number),
-                                              "agreements", shared));
 }

@@ -30,6 +30,32 @@ static json_t *period_and_amount(struct case_plan *p, const struct case_record *
                      case_day_text(&p->arena, b->facts[CASE_BUDGET_LAST]->number + 1));
 }
 
+struct days case_plan_opened_days(const json_t *budget)
+{
+    const json_t *opening = json_object_get(budget, "opening");
+    return opening == NULL ? (struct days){0}
+                           : (struct days){recorded_day(budget, "from"),
+                                           recorded_day(opening, "paid_through") + 1};
+}
+
+struct days case_plan_budget_decided(const struct case_plan *p, const json_t *budget)
+{
+    return days_joined(case_plan_opened_days(budget),
+                       claimed_from_budget(&p->claimed, json_get_text(budget, "id")));
+}
+
+/* Whether the row's `Paid through` has moved on into the budget's claims. It then counts what the
+ * ledger has paid, which is no part of an opening. */
+static bool counts_claims(const struct case_plan *p, const struct case_record *budget)
+{
+    const struct fact *paid = budget->facts[CASE_PAID_THROUGH];
+    const struct days claimed = claimed_from_budget(&p->claimed, budget->key);
+    const struct days opened =
+        case_plan_opened_days(json_object_get(p->recorded->budgets, budget->key));
+    return paid != NULL && days_exist(claimed) && paid->number >= claimed.first &&
+           paid->number >= opened.before;
+}
+
 int64_t case_plan_paid_through(const struct case_plan *p, const struct case_record *budget)
 {
     const json_t *was = json_object_get(p->recorded->budgets, budget->key);
@@ -37,6 +63,9 @@ int64_t case_plan_paid_through(const struct case_plan *p, const struct case_reco
     const int64_t recorded =
         opening == NULL ? CIVIL_DAY_MIN : recorded_day(opening, "paid_through");
     const struct fact *paid = budget->facts[CASE_PAID_THROUGH];
+    if (counts_claims(p, budget)) {
+        return recorded;
+    }
     if (paid == NULL) {
         return budget->facts[CASE_SPENT] == NULL ? recorded : CIVIL_DAY_MIN;
     }
@@ -114,45 +143,60 @@ static bool amends(struct case_plan *p, const struct case_record *b, const json_
     const struct fact *amount = b->facts[CASE_AMOUNT];
     const struct fact *first = b->facts[CASE_BUDGET_FIRST];
     const struct fact *last = b->facts[CASE_BUDGET_LAST];
-    const int32_t last_was = recorded_day(was, "before") - 1;
-    struct change change = {"budget", b->key, json_array(), NULL, false};
+    const struct days old = {recorded_day(was, "from"), recorded_day(was, "before")};
+    const struct days new = {first->number, last->number + 1};
+    struct change change = {.what = "budget",
+                            .id = b->key,
+                            .fields = json_array(),
+                            .decided = case_plan_budget_decided(p, was)};
     if (case_plan_compare(change.fields, "amount", case_cents_text(&p->arena, granted, "EUR"),
-                          amount->text) &&
-        amount->number == recorded_cents(json_object_get(was, "awarded"), "amount")) {
-        change.doubt = "this is the first amount, which was amended since";
+                          amount->text)) {
+        change.days = old;
     }
     case_plan_compare(change.fields, "first day", json_get_text(was, "from"), first->text);
-    if (case_plan_compare(change.fields, "last day", case_day_text(&p->arena, last_was),
-                          last->text) &&
-        last->number > last_was && last_was < p->today) {
+    case_plan_compare(change.fields, "last day", case_day_text(&p->arena, old.before - 1),
+                      last->text);
+    change.days = days_joined(change.days, days_between(old.first, new.first));
+    change.days = days_joined(change.days, days_between(old.before, new.before));
+    if (granted == 0 && amount->number > 0) {
         change.doubt = "the budget has ended";
+    } else if (new.before > old.before) {
+        change.doubt = "the budget's recorded end is earlier";
     }
-    if (first->number > last_was || last->number < recorded_day(was, "from")) {
-        change.doubt = "another period needs a budget with another number";
+    if (days_exist(change.decided) && !days_exist(days_shared(old, new))) {
+        find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                   "another period needs a budget with another number");
     }
     return case_plan_change(p, b, change);
 }
 
 static bool changes_opening(struct case_plan *p, const struct case_record *b, const json_t *was)
 {
-    const json_t *opening = json_object_get(was, "opening");
-    const char *paid = paid_through_text(p, b);
-    const int64_t before = recorded_cents(opening, "amount");
-    const int64_t spent = json_get_int(was, "spent");
     if (b->facts[CASE_SPENT] == NULL) {
         return false;
     }
-    struct change change = {"budget", b->key, json_array(), NULL, opening == NULL && spent == 0};
-    case_plan_compare(change.fields, "already spent", case_cents_text(&p->arena, before, "EUR"),
+    if (counts_claims(p, b)) {
+        find_note(p->findings, PLAN_AT(p, b), bytes_text(b->key),
+                  "this 'Paid through' reaches the ledger's own claims, so it and 'Already spent' "
+                  "are not read; for days that were paid elsewhere, send `set_opening`");
+        return false;
+    }
+    const json_t *opening = json_object_get(was, "opening");
+    const char *paid = paid_through_text(p, b);
+    const struct days opened = case_plan_opened_days(was);
+    const int64_t first = recorded_day(was, "from");
+    const struct days moved = days_between(opening != NULL ? opened.before : first,
+                                           paid != NULL ? case_plan_paid_through(p, b) + 1 : first);
+    const struct change change = {.what = "budget",
+                                  .id = b->key,
+                                  .fields = json_array(),
+                                  .days = days_exist(moved) ? moved : opened,
+                                  .decided = days_joined(opened, p->claimed_days)};
+    case_plan_compare(change.fields, "already spent",
+                      case_cents_text(&p->arena, recorded_cents(opening, "amount"), "EUR"),
                       b->facts[CASE_SPENT]->text);
     case_plan_compare(change.fields, "paid through", json_get_text(opening, "paid_through"),
                       paid == NULL ? "" : paid);
-    if (spent > before && b->facts[CASE_SPENT]->number > before) {
-        change.doubt = "the ledger has paid claims from this budget, which the amount may include";
-    }
-    if (opening != NULL && case_plan_paid_through(p, b) < recorded_day(opening, "paid_through")) {
-        change.doubt = "days that are recorded as paid could be claimed again";
-    }
     return case_plan_change(p, b, change);
 }
 
@@ -190,7 +234,7 @@ static void plan_recorded(struct case_plan *p, const struct case_record *budget,
     }
     p->totals.granted += is_amended ? budget->facts[CASE_AMOUNT]->number : granted;
     p->totals.spent += json_get_int(was, "spent") + more_spent;
-    p->affects_claims |= is_amended || is_opened;
+    p->affects_claims |= (is_amended || is_opened) && days_exist(p->claimed_days);
     if (is_amended) {
         take_period(span, budget);
     }
@@ -253,15 +297,23 @@ static const char *paid_twice_text(struct case_plan *p, struct paid_twice twice)
                         twice.by->id, case_day_text(&p->arena, twice.through));
 }
 
-static bool may_grant(struct case_plan *p, const struct case_record *b, struct paid_twice twice)
+/* A budget under another law may be for other care on those days, so a reason allows it. */
+static void check_paid_days(struct case_plan *p, const struct case_record *b,
+                            struct budget_spans all, const struct budget_span *span)
 {
-    if (twice.by == NULL) {
-        return true;
+    const struct paid_twice under_its_law = paid_days_find(all, span, span->law);
+    const struct paid_twice twice = paid_days_find(all, span, NULL);
+    if (under_its_law.by != NULL) {
+        find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
+                   paid_twice_text(p, under_its_law));
+    } else if (twice.by != NULL) {
+        const struct change change = {.what = "budget",
+                                      .id = b->key,
+                                      .fields = json_array(),
+                                      .doubt = paid_twice_text(p, twice)};
+        case_plan_compare(change.fields, "first day", "", b->facts[CASE_BUDGET_FIRST]->text);
+        (void)case_plan_change(p, b, change);
     }
-    struct change change = {"budget", b->key, json_array(), paid_twice_text(p, twice), true};
-    case_plan_compare(change.fields, "amount", "", b->facts[CASE_AMOUNT]->text);
-    case_plan_compare(change.fields, "first day", "", b->facts[CASE_BUDGET_FIRST]->text);
-    return case_plan_change(p, b, change);
 }
 
 void case_plan_budgets(struct case_plan *p, const struct case_record *client, json_t *rows)
@@ -270,16 +322,12 @@ void case_plan_budgets(struct case_plan *p, const struct case_record *client, js
     const struct budget_span *span = all.items; /* those of the file come first, in its order */
     for (const struct case_record *b = client->budgets; b != NULL; b = b->next, span++) {
         const json_t *was = json_object_get(p->recorded->budgets, b->key);
-        const struct paid_twice twice = paid_days_find(all, span);
-        const bool is_added = was == NULL && may_grant(p, b, twice);
-        const bool begins_earlier = was != NULL && span->first < recorded_day(was, "from");
         p->totals.budgets++;
-        if (is_added) {
-            grant(p, b);
+        if (was == NULL || span->first < recorded_day(was, "from")) {
+            check_paid_days(p, b, all, span);
         }
-        if (twice.by != NULL && begins_earlier && !p->overwrite) {
-            find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
-                       paid_twice_text(p, twice));
+        if (was == NULL) {
+            grant(p, b);
         }
     }
 }

@@ -161,16 +161,15 @@ static struct planned_event *attest(struct case_plan *p, const struct case_recor
 static bool moves_end(struct case_plan *p, const struct case_record *m, const json_t *was,
                       int32_t end, const char *doubt)
 {
-    struct change change = {"representative",
-                            arena_printf(&p->arena, "%s of %s", m->key, m->client->key),
-                            json_array(), doubt, false};
+    const struct change change = {
+        .what = "representative", .id = m->key, .fields = json_array(), .doubt = doubt};
     case_plan_compare(change.fields, "last day", case_day_text(&p->arena, end_of(was)),
                       case_day_text(&p->arena, end));
     return case_plan_change(p, m, change);
 }
 
-static void shorten(struct case_plan *p, const struct case_record *m, const json_t *was,
-                    int32_t last)
+void case_plan_shorten_mandate(struct case_plan *p, const struct case_record *m, const json_t *was,
+                               int32_t last)
 {
     const int32_t since = recorded_day(was, "from");
     if (moves_end(p, m, was, last, NULL)) {
@@ -188,7 +187,7 @@ static bool shorten_all(struct case_plan *p, const struct case_record *m, int32_
     bool found = false;
     JSON_EACH (one, all) {
         if (is_running(p, m, one) && last < end_of(one) && !is_other_period(p, m, one)) {
-            shorten(p, m, one, last);
+            case_plan_shorten_mandate(p, m, one, last);
             found = true;
         }
     }
@@ -268,11 +267,6 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
                   "this mandate is over, and is skipped");
     } else if (was == NULL) {
         attest(p, mandate, p->today)->may_exist = !has_other;
-        if (has_other) {
-            find_warning(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
-                         "this representative also has a mandate with another relation; to end it, "
-                         "add a row with that relation and its last day");
-        }
     } else if (last > end_of(was)) {
         lengthen(p, mandate, was, last);
     }

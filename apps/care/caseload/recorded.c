@@ -31,6 +31,11 @@ bool recorded_has(const void *recorded, enum case_subject subject, const char *n
     return json_object_get(known, name) != NULL;
 }
 
+bool recorded_is_shared(const json_t *agreement)
+{
+    return json_array_size(json_object_get(agreement, "approvals")) > 1;
+}
+
 json_t *recorded_people(const struct recorded *r)
 {
     json_t *parties = json_object();

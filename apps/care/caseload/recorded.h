@@ -28,6 +28,9 @@ err recorded_read_left(struct scheme *scheme, struct recorded *r) ERR_MUST_USE;
 /* Whether it has this person, budget or agreement; `recorded` is a struct recorded. */
 bool recorded_has(const void *recorded, enum case_subject subject, const char *name);
 
+/* Whether several funders manage one of `agreements`. */
+bool recorded_is_shared(const json_t *agreement);
+
 /* The set of those whom the budgets, agreements and mandates name, as a new object. */
 json_t *recorded_people(const struct recorded *r);
 

@@ -19,14 +19,20 @@ static const char *value_or_none(const json_t *field, const char *which)
 static void print_change(const json_t *change)
 {
     const json_t *fields = json_object_get(change, "fields");
-    printf("line %lld: %s %s\n", (long long)json_get_int(change, "line"),
-           json_get_text(change, "what"), json_get_text(change, "id"));
+    const char *id = json_get_text(change, "id");
+    const char *client = json_get_text(change, "client");
+    printf("line %lld: %s %s", (long long)json_get_int(change, "line"),
+           json_get_text(change, "what"), id);
+    if (client[0] != '\0' && strcmp(client, id) != 0) {
+        printf(" of %s", client);
+    }
+    putchar('\n');
     JSON_EACH (field, fields) {
         printf("  %s: %s -> %s\n", json_get_text(field, "field"), value_or_none(field, "old"),
                value_or_none(field, "new"));
     }
-    if (json_object_get(change, "held_back") != NULL) {
-        printf("  NOT CHANGED: %s\n", json_get_text(change, "held_back"));
+    if (json_object_get(change, "past") != NULL) {
+        printf("  CHANGES THE PAST: %s\n", json_get_text(change, "past"));
     }
 }
 
@@ -97,10 +103,6 @@ void case_report_print(const struct import_report *r)
            t->clients, t->budgets, t->new_budgets, t->agreements, t->new_agreements, t->mandates,
            t->new_mandates, euros(p, t->granted), euros(p, t->spent),
            euros(p, t->granted - t->spent));
-    if (p->held_back > 0) {
-        printf("Changes held back: %zu.%s\n", p->held_back,
-               p->only_new ? "" : " If the file is right and the ledger is not, give --overwrite.");
-    }
     print_end(r);
 }
 
@@ -138,12 +140,11 @@ json_t *case_report_json(const struct import_report *r)
         (json_int_t)t->new_mandates, "granted", euros(p, t->granted), "spent", euros(p, t->spent),
         "left", euros(p, t->granted - t->spent));
     json_object_update_new(
-        report,
-        json_pack("{sO sO sI sb sb sI sI sI sI so*}", "changes", p->changes, "moves", p->moves,
-                  "held_back", (json_int_t)p->held_back, "needs_reason", p->needs_reason,
-                  "recalculate", p->affects_claims, "events", (json_int_t)p->count, "requests",
-                  (json_int_t)r->sent.requests, "accepted", (json_int_t)r->sent.accepted,
-                  "rejected", (json_int_t)r->sent.rejected, "people_file",
-                  r->end >= IMPORT_WRITTEN ? show_text(bytes_text(r->people_path)) : NULL));
+        report, json_pack("{sO sO sb sb sI sI sI sI so*}", "changes", p->changes, "moves", p->moves,
+                          "needs_reason", p->needs_reason, "recalculate", p->affects_claims,
+                          "events", (json_int_t)p->count, "requests", (json_int_t)r->sent.requests,
+                          "accepted", (json_int_t)r->sent.accepted, "rejected",
+                          (json_int_t)r->sent.rejected, "people_file",
+                          r->end >= IMPORT_WRITTEN ? show_text(bytes_text(r->people_path)) : NULL));
     return report;
 }

@@ -15,7 +15,7 @@ import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
 import { Action, save } from "../shell/controls";
 import { desk } from "../shell/desk";
-import { suggests } from "../shell/findings";
+import { suggestedValues, suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
@@ -23,13 +23,14 @@ import { translateText } from "../shell/messages";
 import { isWord, t, UserError } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { JobPage, runCareJob } from "./job";
-import { flag, funderQuestion, reasonQuestion } from "./questions";
+import { funderQuestion, reasonQuestion } from "./questions";
 
 const EVENTS = [
   ...["grant", "amend", "set_opening", "refer", "attest", "prolong", "revoke", "note_death"],
   ...["enter_agreement", "amend_agreement", "close_agreement", "share_agreement"],
 ];
 const COUNTED = ["budgets", "agreements", "representatives"] as const;
+const ENDED = "ended:";
 
 type Counts = Record<(typeof COUNTED)[number], number>;
 
@@ -37,8 +38,9 @@ interface Change {
   line: number;
   what: string;
   id: string;
+  client?: string;
   fields: { field: string; old: string | null; new: string | null }[];
-  held_back?: string;
+  past?: string;
 }
 
 interface Move {
@@ -53,7 +55,6 @@ interface Report extends Counts, Record<"granted" | "spent" | "left", string> {
   new: Counts;
   changes: Change[];
   moves: Move[];
-  held_back: number;
   needs_reason: boolean;
   recalculate: boolean;
   events: number;
@@ -80,8 +81,19 @@ export const withoutRandomValues: Essence<Report, Args> = ({ report, events }) =
   }),
 ];
 
-async function importFile(file: File, options: Options) {
-  const order = { files: filesOf("list", [file]), options };
+/** Each last day has a question of its own, and the job takes them all in one option. */
+function joinEnds(answers: Options): Options {
+  const options: Options = {};
+  const ends: string[] = [];
+  for (const [option, value] of Object.entries(answers)) {
+    if (option.startsWith(ENDED)) ends.push(`${option.slice(ENDED.length)}=${value}`);
+    else options[option] = value;
+  }
+  return ends.length > 0 ? { ...options, ended: ends.join("\n") } : options;
+}
+
+async function importFile(file: File, answers: Options) {
+  const order = { files: filesOf("list", [file]), options: joinEnds(answers) };
   const job = await runCareJob<Report, Args>("import-caseload", EVENTS, order, withoutRandomValues);
   if (job.report && job.events.length > 0) checkEvents(job.events, job.report);
   return job;
@@ -101,14 +113,15 @@ function valueText(field: string, value: string | null): string {
   return ["yes", "formal", "informal"].includes(value) ? named(value) : value;
 }
 
-function changeText({ fields, held_back }: Change): string {
+function changeText({ fields, past }: Change): string {
   const parts = fields.map(
     (it) => `${named(it.field)}: ${valueText(it.field, it.old)} → ${valueText(it.field, it.new)}`,
   );
-  return (
-    parts.join("; ") +
-    (held_back ? ` (${t("care.caseload.held")}: ${translateText(held_back)})` : "")
-  );
+  return parts.join("; ") + (past ? ` (${t("care.caseload.past")}: ${translateText(past)})` : "");
+}
+
+function subjectText({ what, id, client = id }: Change): string {
+  return `${named(what)} ${id}${client === id ? "" : ` (${client})`}`;
 }
 
 function Moves({ moves }: { moves: Move[] }) {
@@ -155,7 +168,7 @@ function Preview({ report }: { report: Report }) {
         title={t("directory.changes")}
         rows={report.changes}
         columns={[
-          { head: t("care.caseload.what"), text: ({ what, id }) => `${named(what)} ${id}` },
+          { head: t("care.caseload.what"), text: subjectText },
           { head: t("directory.changes"), text: changeText },
           { head: t("care.caseload.row"), text: ({ line }) => `${line}`, figures: true },
         ]}
@@ -196,16 +209,26 @@ function Sign({ job, signing }: Shown<Import>) {
   );
 }
 
-function questionsOf({ exit, report, findings }: Found<Import>, given: Options): Question[] {
+function dayQuestion(option: string, label: string): Question {
+  const hint = t("care.ask.day");
+  function check(day: string): void {
+    if (!/^(\d{4}-\d\d-\d\d)?$/.test(day)) throw new UserError(hint);
+  }
+  return { option, label, hint, check };
+}
+
+function questionsOf({ exit, report, findings }: Found<Import>): Question[] {
   const hourly = { option: "unit", ticked: "EUR/h", label: t("care.ask.hourly") };
   const samePeople = { option: "same-person", ticked: "*", label: t("cases.same_people") };
   // Without another cause, the command has stopped at names that are in use elsewhere.
   const isTaken = report !== undefined && exit !== 0 && !report.needs_reason;
-  const mayOverwrite = given.overwrite || (report?.held_back && !given["only-new"]);
+  const from = dayQuestion("from", t("care.ask.terms_from"));
   return [
     ...(report?.needs_reason ? [reasonQuestion(false)] : []),
-    ...suggested(findings, ["dates", "decimal", hourly, funderQuestion(), flag("only-new")]),
-    ...(mayOverwrite ? [{ ...flag("overwrite"), isOffer: true }] : []),
+    ...suggested(findings, ["dates", "decimal", hourly, funderQuestion(), from]),
+    ...suggestedValues(findings, "ended").map((name) =>
+      dayQuestion(ENDED + name, t("care.ask.ended", { name })),
+    ),
     ...(isTaken || suggests(findings, "same-person") ? [samePeople] : []),
   ];
 }

@@ -11,8 +11,6 @@ type Flag =
   | "allow-after-death"
   | "replace"
   | "correct"
-  | "only-new"
-  | "overwrite"
   | "remove-missing"
   | "correct-rates";
 

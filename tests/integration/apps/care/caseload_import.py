@@ -26,8 +26,17 @@ def month(later):
     return DEMO["month"](TODAY, later).isoformat()
 
 
+def before(first):
+    return str(datetime.date.fromisoformat(first) - datetime.timedelta(1))
+
+
 def row_with(rows, heading, value):
     return next(row for row in rows if row.get(heading) == value)
+
+
+def other_rows(rows, row):
+    """The rest of that row's case."""
+    return [one for one in rows if one["Cliëntnummer"] == row["Cliëntnummer"] and one is not row]
 
 
 class Funder:
@@ -67,6 +76,10 @@ class Funder:
 def changed(result):
     return {(change["id"], field["field"]): (field["old"], field["new"])
             for change in result["changes"] for field in change["fields"]}
+
+
+def of_the_past(result):
+    return {change["id"]: change["past"] for change in result["changes"] if "past" in change}
 
 
 def digest_of_client(path, number):
@@ -140,7 +153,7 @@ def first_import(north):
     again = north.load()
     equal((again["requests"], again["changes"], bench.size()), (0, [], size),
           "again, nothing is sent")
-    equal(north.load(rows=north.rows[:1])["events"], 0, "missing rows change nothing")
+    equal(north.load(rows=north.rows[:1])["events"], 0, "missing clients change nothing")
 
 
 def changes(north):
@@ -155,12 +168,16 @@ def changes(north):
     row_with(rows, "Nummer vertegenwoordiger", "3010")["Vertegenwoordiger tot en met"] = month(48)
     row_with(rows, "Overeenkomstnummer", "Z1004-1")["Ingangsdatum overeenkomst"] = month(-7)
     size = north.bench.size()
-    shown = changed(north.load(code=1))
+    always = "--from", month(-6)
+    refused = north.load(*always, code=1)
+    shown = changed(refused)
     equal(shown[f"{party}.z1001-1", "rate"], ("19.50 EUR/h", "19.75 EUR/h"), "a change is shown")
-    equal(north.load("--only-new")["held_back"], 9, "--only-new leaves all changes out")
+    paid = f"this reaches claimed or paid days from {month(-6)} to {before(month(-2))}"
+    equal(of_the_past(refused), {f"{party}.b1001": paid, f"{party}.z1001-1": paid},
+          "only the changes of paid days need a reason, and name those days")
     equal(north.bench.size(), size, "without a reason, nothing changes")
 
-    check("care recalculate" in north.run(*REASON).stdout, "the recalculation is named")
+    check("care recalculate" in north.run(*REASON, *always).stdout, "the recalculation is named")
     equal(north.balance("avail", "b1001"), "9200.00 EUR", "amount and opening are amended")
     equal(north.table(north.scheme.agreements, "correction")[(f"{party}.z1001-1", 1)]["reason"],
           "", "the row of a corrected rate keeps no text")
@@ -175,12 +192,11 @@ def changes(north):
           "a death is noted")
     equal(north.load()["events"], 0, "the changed file is recorded in full")
 
-    stale = north.load("--dry-run", *REASON, rows=old, code=1)
-    equal({c["id"].split()[0] for c in stale["changes"] if "held_back" in c},
+    equal(set(of_the_past(north.load(*always, rows=old, code=1))),
           {f"{party}.{name}" for name in ("b1001", "z1001-1", "z1002-1", "z1003-2", "r3009")},
           "an older file does not undo an amendment, a correction, an end, a raise or a revocation")
-    north.run("--overwrite", *REASON, rows=old[1:2])
-    check("until" not in north.agreement("z1002-1"), "--overwrite opens an agreement again")
+    north.run(*REASON, rows=old[1:2])
+    check("until" not in north.agreement("z1002-1"), "a reason opens an agreement again")
     rows[1] = old[1]
 
     check("number" in north.run(rows=[rows[0] | {"Wet": "Wmo"}], code=2).stderr.splitlines()[-2],
@@ -192,13 +208,14 @@ def changes(north):
 
 
 def corrected_raises(north):
-    base = row_with(north.rows, "Overeenkomstnummer", "Z1006-1") | {"Uurtarief (€)": "20,00"}
+    base = row_with(north.rows, "Overeenkomstnummer", "Z1006-1")
+    base["Uurtarief (€)"] = "20,00"
     name = f"{north.party}.z1006-1"
 
     def load(*raises, options=(), code=0):
         rows = [base, *(base | {"Ingangsdatum overeenkomst": day(since), "Uurtarief (€)": rate}
                         for since, rate in raises)]
-        return north.load(*REASON, *options, rows=rows, code=code)
+        return north.load(*options, rows=rows + other_rows(north.rows, base), code=code)
 
     def recorded():
         rates = {key[1]: row["rate"] for key, row
@@ -207,23 +224,23 @@ def corrected_raises(north):
         return [(since, rate[:2]) for since, rate in sorted(rates.items())][1:] + [
             (newest["from"], newest["rate"][:2])]
 
-    load((-16, "21,00"))
+    always = *REASON, "--from", month(-6)
+    load((-16, "21,00"), options=always)
     load((-24, "22,00"))
     equal(recorded(), [(day(-24), "22")], "a raise gets another rate and an earlier day")
     load((-8, "23,00"))
     equal(recorded(), [(day(-8), "23")], "or a later one")
-    stale = load((-24, "22,00"), code=1)
-    equal(stale["events"], 0, "an older file sends nothing for the agreement")
-    equal(changed(stale)[name, "wording from"], (day(-8), None), "and names the recorded wording")
+    equal(changed(load((-24, "22,00"), code=1))[name, "first day"], (day(-8), day(-24)),
+          "an older file is refused, and names the recorded wording")
     north.bench.run("submit", north.scheme.agreements, "enter_agreement", "--as", north.party, *(
         f"--arg={key}={value}" for key, value in dict(
             id=name, no=2, holder=f"{north.party}.c1006", caregiver="other", kind="formal",
             rate="30 EUR/h", functions='["guidance"]', top_up="false", since=day(-4),
             seal="ab" * 32).items()), profile=north.profile)
-    equal(load((-8, "23,00"), (-2, "24,00"), code=1)["events"], 0,
-          "no row replaces a wording that has its own document")
-    load(options=["--overwrite"])
-    equal(recorded(), [(day(-4), "20")], "--overwrite gives all days the file's terms")
+    check(name in of_the_past(load((-8, "23,00"), (-2, "24,00"), code=1)),
+          "only with a reason does a row replace a wording that has its own document")
+    load(options=always)
+    equal(recorded(), [(day(-4), "20")], "--from gives all days the file's terms")
     equal(load()["changes"], [], "and nothing differs then")
 
 
@@ -238,8 +255,9 @@ def move(north, south):
             "Budgetbedrag (€)": "1"}
     check("check the client's id" in south.run(rows=[typo], code=2).stderr,
           "another funder's client gets no budget without a referral")
-    done = north.load(*REASON, rows=[leaves])
-    equal(north.load(rows=[leaves])["requests"], 0, "a move is sent once")
+    rows = [leaves, *other_rows(north.rows, row)]
+    done = north.load(rows=rows)
+    equal(north.load(rows=rows)["requests"], 0, "a move is sent once")
     [moved] = done["moves"]
     [agreement] = moved["agreements"]
     unknown = ("Naam", "Adres", "Postcode", "Woonplaats", "IBAN", "Al besteed", "Betaald")
@@ -285,10 +303,9 @@ def move_within_paid_days(north, south):
     paid = row["Betaald tot en met"]
     last = datetime.datetime.strptime(paid, "%d-%m-%Y").date() - datetime.timedelta(10)
     leaves = row | {"Einddatum budget": last, "Verhuist naar": south.party}
-    done = north.load(*REASON, rows=[leaves])
-    equal(done["held_back"], 0, "a budget can end before the last day that it has paid")
+    done = north.load(*REASON, rows=[leaves, *other_rows(north.rows, row)])
     equal(done["moves"][0]["paid_through"], str(last + datetime.timedelta(10)),
-          "the handover names that day")
+          "a budget can end before the last day that it has paid, which the handover names")
 
 
 def people(north, south):
@@ -409,7 +426,7 @@ def usual_file(north):
     added = [*DEMO["client_rows"](DEMO["month"](TODAY, -12), 30000, "Wlz"),
              {"Cliëntnummer": "1011", "Budgetnummer": "B2", "Wet": "Wlz", "Budgetbedrag (€)": "90",
               "Ingangsdatum budget": month(6), "Einddatum budget": DEMO["last_day"](TODAY, 17)}]
-    north.run(*REASON, rows=[exhausted, *added])
+    north.run(*REASON, rows=[exhausted, row_with(north.rows, "Cliëntnummer", "1011"), *added])
     return north.rows + added
 
 
@@ -417,20 +434,20 @@ def usual_file_after_move(north, other, rows, first):
     def budgets():
         return [north.table(other.care, table) for table in ("budget", "opening")]
 
-    before, path = budgets(), os.path.join(north.bench.folder, "usual.csv")
+    was, path = budgets(), os.path.join(north.bench.folder, "usual.csv")
     without_spending = [row | {"Al besteed (€)": "", "Betaald tot en met": ""} for row in rows]
-    for version in rows, without_spending:
+    for version, options, code in (rows, (), 1), (without_spending, REASON, 0):
         DEMO["write"](path, version)
-        done = north.bench.json("care", "import", "caseload", other.care, path, *REASON,
-                                code=(0, 1), profile=north.profile)
-        equal(budgets(), before, "the usual file reopens no day, and brings back no budget")
+        done = north.bench.json("care", "import", "caseload", other.care, path, *options,
+                                code=code, profile=north.profile)
+        equal(budgets(), was, "the usual file reopens no day, and brings back no budget")
     equal([one for one in done["changes"] if one["what"] == "budget"], [],
           "without its spending, no budget differs")
     eve = datetime.date.fromisoformat(first) - datetime.timedelta(1)
     said = enter_hours(north, other, [month(-2), eve, first], "--dry-run")
     check("total: 1:00 h" in said.stdout and "LEFT OUT" in said.stderr,
           "the new scheme pays the day of the move, and no earlier one")
-    equal(before[1][(f"{north.party}.b31001",)]["paid_through"],
+    equal(was[1][(f"{north.party}.b31001",)]["paid_through"],
           str(DEMO["month"](TODAY, -6) - datetime.timedelta(1)), "nor one of an ended budget")
 
 
@@ -442,38 +459,35 @@ def new_budgets_after_move(north, other, first):
                                                              "Betaald tot en met": ""}
     new = {"Cliëntnummer": "1009", "Budgetnummer": "B3", "Wet": "Wlz", "Budgetbedrag (€)": "90",
            "Ingangsdatum budget": month(-2), "Einddatum budget": DEMO["last_day"](TODAY, 5)}
+    rest = [row_with(north.rows, "Overeenkomstnummer", "Z1009-2")]
     wmo, ended = new | {"Wet": "Wmo"}, moved | {"Einddatum budget": DEMO["last_day"](TODAY, -3)}
 
-    def load(*rows, options=("--dry-run",)):
-        """The numbers of new budgets and of those held back, and the exit code."""
-        DEMO["write"](path, rows)
-        said = north.bench.run("care", "import", "caseload", other.care, path, "--json", *REASON,
-                               *options, code=(0, 1), profile=north.profile)
-        done = json.loads(said.stdout)
+    def load(*rows, options=()):
+        """The exit code, and whether the paid day is named."""
+        DEMO["write"](path, [*rows, *rest] if ended in rows else [moved, *rows, *rest])
+        said = north.bench.run("care", "import", "caseload", other.care, path, *options,
+                               code=(0, 1, 2), profile=north.profile)
         why = f"has paid for days of this one, through {eve}"
-        held = [one for one in done["changes"] if why in one.get("held_back", "")]
-        return done["new"]["budgets"], len(held), said.returncode
+        return said.returncode, why in said.stdout + said.stderr
 
     def paid(through):
         return {"Al besteed (€)": "0", "Betaald tot en met": through}
 
-    sent, held = (1, 0, 0), (0, 1, 1)
-    equal(load(new), held, "a new budget beside a paid one is held back, with the paid day")
-    equal(load(wmo, moved), held, "also under another law")
-    equal(load(new, options=["--dry-run", "--overwrite"]), sent, "--overwrite sends it")
-    equal(load(new | paid(eve)), sent, "so does its own paid day")
-    equal(load(new | paid(month(-2))), held, "but no earlier one")
-    equal(load(new | {"Ingangsdatum budget": first}), sent, "a budget for later days needs none")
-    equal(load(new, ended), sent, "nor one that follows, which the contract bars")
-    equal(load(wmo, ended), sent, "or that replaces it under another law")
-    equal(load(new, ended, options=["--dry-run", "--only-new"]), held,
-          "unless the old budget's end is left out")
-    equal(load(new, wmo | {"Budgetnummer": "B4"}, ended), (1, 1, 1), "only one of two follows")
+    sent, needs_reason, refused = (0, False), (1, True), (2, True)
+    tried = "--dry-run", *REASON
+    equal(load(new, options=REASON), refused, "a new budget beside a paid one is refused")
+    equal(load(wmo), needs_reason, "under another law, it needs a reason")
+    equal(load(new | paid(eve), options=tried), sent, "its own paid day allows it")
+    equal(load(new | paid(month(-2))), refused, "but no earlier one")
+    equal(load(new | {"Ingangsdatum budget": first}, options=tried), sent,
+          "a budget for later days needs none")
+    equal(load(new, ended, options=tried), sent, "nor one that follows, which the contract bars")
+    equal(load(wmo, ended, options=tried), sent, "or that replaces it under another law")
+    equal(load(new, wmo | {"Budgetnummer": "B4"}, ended), needs_reason, "only one of two follows")
     stranger = {"Cliëntnummer": "8"}
-    equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), (1, 1, 1),
+    equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), needs_reason,
           "budgets that arrive together are compared too")
-    equal(load(new, options=()), held, "a real import holds it back too")
-    check((f"{north.party}.b3",) not in north.table(other.care, "budget"), "and grants nothing")
+    check((f"{north.party}.b3",) not in north.table(other.care, "budget"), "no refused file grants one")
 
 
 def export(north):
@@ -522,7 +536,7 @@ def export(north):
     check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
     equal(json.loads(write(north.scheme.care, "ended.csv", options=())[1].stdout)["running"], 0,
           "the old scheme pays for no later day")
-    north.run(*REASON, "--overwrite", rows=rows, code=(0, 1))  # the later stories need its budgets
+    north.run(*REASON, rows=rows)  # the later stories need its budgets
 
     write(other.care, "again.csv", month(2))
     said = bench.run("care", "export", "caseload", other.care, path + ".check.csv", "--from",
@@ -534,12 +548,82 @@ def export(north):
     equal(earlier["running"], written["running"] - 1, "the others still pay for earlier days")
 
 
+def typed_over_terms(north):
+    """Client 1008 has a claim for the month before the last."""
+    row, name = row_with(north.rows, "Cliëntnummer", "1008"), f"{north.party}.z1008-1"
+    size = north.bench.size()
+    for cells in {"Uurtarief (€)": "21,50"}, {"Zorgverlenernummer": "5999"}:
+        check("give --from" in north.run(*REASON, rows=[row | cells], code=2).stderr,
+              f"while a past month is open, the import asks from which day {cells} applies")
+    renumbered = row | {"Overeenkomstnummer": "Z1008-9"}
+    refusal = north.run(*REASON, f"--ended={name}={month(-7)}", rows=[renumbered], code=2).stderr
+    check("could be paid twice" in refusal, "claimed days get no second agreement number")
+    equal(list(of_the_past(north.load(rows=[row, renumbered], code=1))), [f"{north.party}.z1008-9"],
+          "beside the first, it needs a reason")
+    row |= {"Al besteed (€)": row["Budgetbedrag (€)"], "Betaald tot en met": before(month(-1))}
+    equal(north.load(*REASON, rows=[row])["changes"], [], "a running 'Paid through' is no opening")
+    equal(north.bench.size(), size, "none of this has recorded anything")
+
+    enter_hours(north, north.scheme, [month(-1)])
+    old = dict(row)
+    rate = north.agreement("z1008-1")["rate"]
+    row["Uurtarief (€)"] = "21,50"
+    north.run(rows=[row])
+    equal(north.agreement("z1008-1")["from"], month(0), "a rate applies from the first open day")
+    equal(north.table(north.scheme.agreements, "earlier")[name, month(-6)]["rate"], rate,
+          "and earlier days keep theirs")
+    equal(north.load("--from", month(-6), rows=[row])["events"], 0, "that row is then as recorded")
+    check(name in of_the_past(north.load(rows=[old], code=1)), "the older file needs a reason")
+    row["Uurtarief (€)"] = "22,00"
+    north.run("--from", month(1), rows=[row])
+    north.run(rows=[row, row | {"Uurtarief (€)": "23,00", "Ingangsdatum overeenkomst": month(2)}])
+    earlier = north.table(north.scheme.agreements, "earlier")
+    equal([(since, one["rate"]) for (key, since), one in sorted(earlier.items()) if key == name],
+          [(month(-6), rate), (month(0), "21.50 EUR/h"), (month(1), "22.00 EUR/h")],
+          "later rates need no reason, and leave the earlier ones")
+
+
+def typed_over_numbers(north):
+    [row] = DEMO["client_rows"](TODAY, 1002, "Wlz")[:1]
+    row |= DEMO["representative"](TODAY, 3050, "bewindvoerder")
+    row |= {"Al besteed (€)": "", "Betaald tot en met": "", "Overlijdensdatum": ""}
+    north.run(rows=[row])
+    for cells, number, last in (
+            (DEMO["representative"](TODAY, 3051, "bewindvoerder"), "r3050", day(-1)),
+            ({"Budgetnummer": "B2003-2", "Budgetbedrag (€)": "9000,00"}, "b2003", month(-7)),
+            (DEMO["agreement"](TODAY, 1003, False, 2000, 20), "z2003-1", day(-1))):
+        row |= cells
+        answer = f"--ended {north.party}.{number}="
+        check(answer in north.run(*REASON, rows=[row], code=2).stderr,
+              f"the import asks when {number} ended")
+        if "Budgetnummer" in cells:
+            check("keep its number" in north.run(*(answer + day(-1)).split(), rows=[row],
+                                                 code=2).stderr, "both may not pay for a day")
+        north.run(*(answer + last).split(), rows=[row])
+        equal(north.load(rows=[row])["events"], 0, "and asks only once")
+    equal([m["state"] for m in north.mandates(3050) + north.mandates(3051)], ["revoked", "active"],
+          "the replaced administrator loses her mandate")
+    equal([north.balance("avail", one) for one in ("b2003", "b2003-2")],
+          ["0.00 EUR", "9000.00 EUR"], "a revised grant replaces the old one")
+    equal(north.agreement("z2003-1")["until"], day(-1), "the former caregiver's agreement ends")
+    following = {"Budgetnummer": "B2003-3", "Ingangsdatum budget": month(6),
+                 "Einddatum budget": before(month(18))}
+    row |= following
+    equal(north.load(rows=[row])["accepted"], 1, "next year's budget needs no answer")
+
+    north.run(rows=[row | {"Overlijdensdatum": day(-2)}])
+    north.run(rows=[row], code=1)
+    north.run(*REASON, rows=[row])
+    check((f"{north.party}.c2003",) not in north.table(north.scheme.mandates, "death"),
+          "with a reason, an emptied cell withdraws a death")
+
+
 def mandate_periods(north):
     def load(*spans, code=0):
         rows = [{"Cliëntnummer": "1012", "Nummer vertegenwoordiger": "3099", "Relatie": "mentor",
                  "Vertegenwoordiger vanaf": "" if first is None else day(first),
                  "Vertegenwoordiger tot en met": day(last)} for first, last in spans]
-        return north.run(*REASON, rows=rows, code=code).stderr
+        return north.run(*REASON, rows=rows + other_rows(north.rows, rows[0]), code=code).stderr
 
     def has_periods(spans, text):
         equal(sorted((m["from"], m["until"]) for m in north.mandates(3099)
@@ -594,7 +678,8 @@ def merger(north, south):
     equal(north.load("--dry-run", theirs, rows=south.rows)["changes"], [],
           "with --funder, it is as recorded")
     row = row_with(north.rows, "Cliëntnummer", "1012")
-    equal(north.load("--dry-run", rows=[row])["events"], 0, "unique numbers need no option")
+    equal(north.load("--dry-run", rows=[row, *other_rows(north.rows, row)])["events"], 0,
+          "unique numbers need no option")
     check("give --funder" in north.run(rows=[row | {"Budgetnummer": "B99"}], code=2).stderr,
           "but a new one does")
     refusal = south.run(code=2).stderr
@@ -615,6 +700,8 @@ def main(bench, args):
     changes(north)
     corrected_raises(north)
     export(north)
+    typed_over_terms(north)
+    typed_over_numbers(north)
     move(north, south)
     clients_without_budget(north, south)
     people(north, south)

@@ -124,8 +124,8 @@ class Commands(Desk):
                     if client.funder == funder]
             sheet = write_sheet(role.home / "caseload.csv", rows)
             role.run("care", "import", "caseload", CARE, sheet)
-            for again in self.changed(rows, "Budget amount", "99999 EUR"):  # it lacks --reason
-                role.run("care", "import", "caseload", CARE, write_sheet(sheet, again), codes=(1,))
+            for again in self.changed(rows, "Agreement number", 99999):  # the old one still runs
+                role.run("care", "import", "caseload", CARE, write_sheet(sheet, again), codes=(2,))
 
     def record_start(self, folder: Path) -> list[Row]:
         """Founds and imports. Leaves the contracts in that folder, and returns their records."""
