@@ -23,7 +23,6 @@ static const struct option OPTIONS[] = {
     {"effective", "DATE", "first day of new contract versions; default: today", false},
     {"correct-rates", NULL, "also change rates of days that have passed", false},
     {"remove-missing", NULL, "end officers, funders and holidays that FILE no longer lists", false},
-    {"update-people", NULL, "let the people lists also change stored people", false},
     {"replace-policy", NULL, "also replace read policies that are not the templates'", false},
     {"keys", "DIR", "where new parties get their folders; default: `keys` beside FILE", false},
     {"passphrase", NULL, "encrypt new keys; prompts unless --passphrase-file is set", false},

@@ -82,8 +82,8 @@ static const char *quoted(struct run *r, const json_t *object, const char *key)
     return text;
 }
 
-/* A line for each stored value that the files contradict. Empty cells and further readers are taken
- * without an option. */
+/* A line for each stored value that the files contradict. Empty cells and further readers are no
+ * contradiction. */
 static const char *kept_values(struct run *r, const json_t *people)
 {
     const char *lines = "";
@@ -106,23 +106,28 @@ static const char *kept_values(struct run *r, const json_t *people)
                : RUN_TEXT(r, "%s\nand %zu more", lines, count - KEPT_VALUES_SHOWN_MAX);
 }
 
-/* Unnoticed, a changed account would leave the payments going to the old one. A list that cannot be
- * compared at all has been reported by `store`. */
+/* A person may really have gone back to a former account. A list that cannot be compared at all has
+ * been reported by `store`. */
 static err report_kept_values(const struct list *l)
 {
     struct run *r = l->run;
     struct list_store_request request = l->request;
     struct list_store store;
     request.check = true;
-    request.keeps_stored = false;
+    request.skips_former = false;
     const err e = list_store_prepare(&request, &store);
     const char *lines = failed(e) ? "" : kept_values(r, store.changes.items);
     list_store_done(&store);
     if (lines[0] != '\0') {
-        run_report(r, STEP_WAITING, RUN_TEXT(r, "update the people of %s", request.law->name),
-                   RUN_TEXT(r, "the stored values stay in use without --update-people%s", lines));
-        run_then(r, "if the people files are right, repeat this command with --update-people "
-                    "before the next bank file; otherwise correct them");
+        run_report(
+            r, STEP_WAITING, RUN_TEXT(r, "update the people of %s", request.law->name),
+            RUN_TEXT(r,
+                     "the files have values that were replaced, so the stored ones stay in use%s",
+                     lines));
+        run_then(r, RUN_TEXT(r,
+                             "correct the people files; to restore such a value, run `concordat "
+                             "directory store %s FILE --merge` before the next bank file",
+                             request.law->name));
     }
     return err_is(e, ERR_TIMEOUT) ? e : err_ok();
 }
@@ -138,7 +143,8 @@ static err store_if_different(struct list *l)
     if (!failed(e) && differs && !r->is_dry) {
         e = store(l, false, &differs);
     }
-    if (!failed(e) && l->request.keeps_stored) {
+    /* After a dry run, the comparison would still show the planned changes. */
+    if (!failed(e) && !(differs && r->is_dry)) {
         e = report_kept_values(l);
     }
     l->request.folder = NULL;
@@ -185,11 +191,10 @@ static void warn_of_checker(struct run *r, const struct registration *list, cons
 static err apply_list(struct run *r, enum care_contract contract)
 {
     const char *name = r->file->contracts[contract];
-    struct list l = {.run = r,
-                     .what = RUN_TEXT(r, "store the people list of %s", name),
-                     .request = {.owner = r->roles[ROLE_PAYER],
-                                 .merge = true,
-                                 .keeps_stored = !given_has(r->given, "update-people")}};
+    struct list l = {
+        .run = r,
+        .what = RUN_TEXT(r, "store the people list of %s", name),
+        .request = {.owner = r->roles[ROLE_PAYER], .merge = true, .skips_former = true}};
     struct succession line;
     const char *missing = name_files(r, &l.request);
     TRY(run_law(r, contract, &l.request.law));

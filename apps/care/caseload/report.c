@@ -76,7 +76,7 @@ static void print_end(const struct import_report *r)
         puts("The file has no names or accounts, so the payer keeps her list of people.");
     } else if (r->end >= IMPORT_WRITTEN) {
         printf(
-            "For the payer: concordat care apply SETTINGS --update-people\n"
+            "For the payer: concordat care apply SETTINGS\n"
             "It updates her lists for care and recoveries. SETTINGS must name %s under `people`.\n",
             r->people_path);
     }

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "apps/common/directory/edited_table.h"
+#include "apps/common/directory/former_values.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/lost_change.h"
 #include "apps/common/directory/pruned_people.h"
@@ -360,8 +361,8 @@ static err merge(struct list_store *s, struct people *before, size_t unknown)
         return err_fail(why(s), ERR_INVALID,
                         "--merge cannot keep the roles of a member list; store the whole list");
     }
-    if (s->request.keeps_stored) {
-        merge_into(s, &s->people, before);
+    if (s->request.skips_former) {
+        former_values_drop(s->list.stored.index, before, &s->people);
     }
     merge_into(s, before, &s->people);
     if (s->people.count > PEOPLE_MAX) {

@@ -29,7 +29,7 @@ struct list_store_request {
     size_t names_max;                 /* in the JSON report */
     bool check;
     bool merge;            /* keep the people whom the file lacks; see people_merge */
-    bool keeps_stored;     /* with `merge`: a stored value outranks the file's */
+    bool skips_former;     /* with `merge`: see former_values.h */
     bool remove_missing;   /* accept a list without most people or accounts */
     bool overwrite;        /* discard the edits of single people that the file lacks */
     bool lost;             /* accept a folder without most salts */

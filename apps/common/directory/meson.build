@@ -20,6 +20,7 @@ office_sources += files(
   'expired_documents.c',
   'file_rows.c',
   'folder.c',
+  'former_values.c',
   'folder_ledger.c',
   'index_db.c',
   'issuer_list.c',

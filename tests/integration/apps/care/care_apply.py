@@ -125,11 +125,13 @@ def people_are_stored_once_complete(bench, scheme):
                  if step["state"] == "waiting"]
     check('iban "NL85TEST0000000004" -> ' in waiting["detail"],
           "but it names an account that differs from the files")
-    updated = scheme.apply("--update-people", party=scheme.payer)
-    equal(len(steps(updated, "done")), 1, "which an option takes")
+    write(scheme, "caseload.csv", "party,name,iban\ntown.north.z1,Els Bakker,NL93TEST0000005001\n")
+    updated = scheme.apply(party=scheme.payer)
+    equal((len(steps(updated, "done")), steps(updated, "waiting")), (2, []),
+          "a new account in the files reaches both lists")
     check("wait for confirmation" in str(updated["next"]), "the account then waits")
     write(scheme, "staff.csv", STAFF.replace("North,", "North office,"))
-    renamed = scheme.apply("--update-people", party=scheme.payer)
+    renamed = scheme.apply(party=scheme.payer)
     check(steps(renamed, "done") and "wait for confirmation" not in str(renamed["next"]),
           "a change of somebody without an account announces no confirmation")
 
