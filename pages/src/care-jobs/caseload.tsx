@@ -120,10 +120,6 @@ function changeText({ fields, past }: Change): string {
   return parts.join("; ") + (past ? ` (${t("care.caseload.past")}: ${translateText(past)})` : "");
 }
 
-function subjectText({ what, id, client = id }: Change): string {
-  return `${named(what)} ${id}${client === id ? "" : ` (${client})`}`;
-}
-
 function Moves({ moves }: { moves: Move[] }) {
   const nameOf = useNameOf();
   return (
@@ -143,6 +139,11 @@ function Moves({ moves }: { moves: Move[] }) {
 }
 
 function Preview({ report }: { report: Report }) {
+  const nameOf = useNameOf();
+  function subjectText({ what, id, client }: Change): string {
+    const name = client && nameOf(client);
+    return `${named(what)} ${id}${name === client ? "" : ` (${name})`}`;
+  }
   const counts = COUNTED.map((name): [string, string] => [
     t(`care.caseload.${name}`),
     t("care.caseload.new", {
