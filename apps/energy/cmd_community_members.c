@@ -160,6 +160,7 @@ static err prepare_storing(struct list_import *m, struct storing *s)
                                                .checker = given_value(g, "checker"),
                                                .unsent =
                                                    m->options.write_unsigned ? &s->unsent : NULL,
+                                               .same_people = m->options.same_people,
                                                .check = m->options.check,
                                                .overwrite = given_has(g, "overwrite")};
     return s->wanted ? list_store_prepare(&request, &s->store) : err_ok();
@@ -371,7 +372,8 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "If FILE has names or accounts, it also replaces the stored people list, as with\n"
-    "`directory store`. It must then list all members.",
+    "`directory store`. It must then list all members. A row whose name and account\n"
+    "both change is refused, unless --same-person names that member.",
     OPTIONS,
     "  concordat community import members solar.roq members.csv\n"
     "  concordat community import members solar.roq members.csv --same-person lea.martin\n"

@@ -75,6 +75,17 @@ async function atOnce(stage, page, other) {
   stage.ok("an invalid IBAN is marked, and a valid one waits");
 }
 
+async function successor(stage, page) {
+  await page.press("details.edit");
+  await page.enter("directory.field.name", "Tom Martin");
+  await page.getByLabel("IBAN").fill("AT611904300234573201");
+  await page.press("details.save");
+  await page.sees("details.successor.help");
+  await page.control("details.successor.same").waitFor();
+  await page.press("shell.cancel");
+  stage.ok("a new name with a new account may be somebody else, so the form asks");
+}
+
 async function afterRestore(stage, page) {
   const [folder, backup] = [join(stage.path("directory"), stage.story.contracts.tax), stage.path("copy")];
   async function enterAccount() {
@@ -114,4 +125,5 @@ export async function editDetails(stage, page, owner) {
   await page.getByText(page.t("details.erased")).or(page.getByText(page.t("person.unknown.help"))).waitFor();
   stage.ok("a person is erased from her page");
   await afterRestore(stage, page);
+  await successor(stage, page);
 }

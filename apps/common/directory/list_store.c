@@ -233,6 +233,17 @@ static void find_replaced(struct list_store *s)
     }
 }
 
+/* The owner is the party that signs, so nobody else can be in her row. */
+static void check_successors(struct list_store *s, const struct people *before)
+{
+    for (const struct person *is = s->people.list; is < s->people.list + s->people.count; is++) {
+        const char *party = is->cells[PEOPLE_PARTY];
+        if (strcmp(party, s->request.owner) != 0) {
+            successor_check(people_find(before, party), is, s->request.same_people, &s->findings);
+        }
+    }
+}
+
 /* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
  * otherwise only their last known values can be compared. Returns how many those are. */
 static size_t add_missing(struct list_store *s, const json_t *missing, struct people *before)
@@ -398,6 +409,10 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     } else {
         check_not_cut_off(s, before);
     }
+    if (s->findings.fault_count > 0) {
+        return err_ok();
+    }
+    check_successors(s, before);
     if (s->findings.fault_count > 0) {
         return err_ok();
     }

@@ -10,6 +10,7 @@
 #include "apps/common/directory/list_edits.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/directory/registry_writer.h"
+#include "apps/common/directory/successor.h"
 
 /* For option tables. */
 #define OVERWRITE_OPTION                                                                           \
@@ -26,6 +27,7 @@ struct list_store_request {
     const char *const *more_paths;    /* with `merge`: NULL, or later files and then NULL */
     const char *checker;              /* or NULL */
     struct unsigned_requests *unsent; /* if NULL, requests are signed and submitted */
+    struct option_values same_people; /* see successor.h */
     size_t names_max;                 /* in the JSON report */
     bool check;
     bool merge;            /* keep the people whom the file lacks; see people_merge */

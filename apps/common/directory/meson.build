@@ -47,4 +47,5 @@ office_sources += files(
   'returning_owner.c',
   'stored_file.c',
   'stored_list.c',
+  'successor.c',
 )

@@ -600,6 +600,9 @@ err person_edit_run(const struct person_edit_request *request, struct person_edi
     TRY(find_person(ret));
     TRY(check_presence(ret));
     TRY(change_cells(ret));
+    if (ret->findings.fault_count == 0 && strcmp(ret->party, request->owner) != 0) {
+        successor_check(row_before(ret), &ret->next, request->same_people, &ret->findings);
+    }
     if (ret->findings.fault_count > 0) {
         return err_ok();
     }

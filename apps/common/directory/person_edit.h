@@ -9,6 +9,7 @@
 #include "apps/common/directory/edit_values.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/directory/registry_writer.h"
+#include "apps/common/directory/successor.h"
 
 struct person_edit_request {
     struct law *law;
@@ -17,6 +18,7 @@ struct person_edit_request {
     const struct edit_values *set;
     const struct edit_values *was;    /* what the editor saw */
     struct unsigned_requests *unsent; /* if NULL, requests are signed and submitted */
+    struct option_values same_people; /* see successor.h */
     bool adds, removes, dry_run;
     bool removes_meter;   /* the one of `set`, if an edit has added it */
     bool reverts_account; /* see lost_change.h */

@@ -1,6 +1,7 @@
 /** Importing a member list: what it changes, signing that, and storing the list. */
 
-import { previewList } from "../directory/store";
+import { hasStoredList } from "../directory/list";
+import { type Checked, previewList } from "../directory/store";
 import { filesOf, runJob } from "../jobs/job";
 import {
   adoptMemberList,
@@ -10,12 +11,19 @@ import {
   shortDay,
   withName,
 } from "../jobs/parts";
-import { type Options, type Question, questionAbout, suggested } from "../jobs/questions";
+import {
+  type Options,
+  type Question,
+  questionAbout,
+  samePersonQuestions,
+  suggested,
+} from "../jobs/questions";
 import { type Found, JobScreen, type Shown, Upload } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
 import { Action, save } from "../shell/controls";
 import { desk } from "../shell/desk";
+import { suggests } from "../shell/findings";
 import { Notice, Table } from "../shell/layout";
 import { knownPeople } from "../shell/names";
 import { orElse } from "../shell/outage";
@@ -53,7 +61,7 @@ type Report = {
  * What the stored list has and a new one lacks: a count of people, and the numbers of the other
  * people's meters. The new list may hold only newcomers. What was added by a form since stays.
  */
-async function droppedBy(of: Community, file: File, { people = [], meters = [] }: Partial<Report>) {
+async function droppedBy(of: Community, { people = [], meters = [] }: Report, checked?: Checked) {
   const listed = new Set([...people, ...meters].map(({ party }) => party));
   const [known, members] = await Promise.all([knownPeople(of.name), membersOf(of)]);
   const stored = new Set(known.map(({ party }) => party));
@@ -62,12 +70,6 @@ async function droppedBy(of: Community, file: File, { people = [], meters = [] }
   );
   const absent = ownersOf(members).filter((party) => stored.has(party) && !listed.has(party));
   const meterNumbers = lacking.flatMap(({ meter }) => meterNumberOf(meter) ?? []);
-  const upload = { contract: of.name, file, merges: false, overwrites: false };
-  // If the file cannot be stored, the step that stores it says why.
-  const checked =
-    people.length > 0 && absent.length + meterNumbers.length > 0
-      ? await previewList(upload).catch(orElse(undefined))
-      : undefined;
   const { kept = [], kept_meters: keptMeters = [] } = checked?.preview?.report ?? {};
   return {
     dropped: absent.filter((party) => !kept.some((one) => one.party === party)).length,
@@ -89,6 +91,12 @@ function countOf(changes: Change[], admitted: ListArgs[]): number {
   return names.filter((name) => !names.some((other) => other.startsWith(`${name}.`))).length;
 }
 
+/** If the file cannot be stored, the step that stores it says why. */
+async function compareWithStored(of: Community, file: File, samePeople: string | undefined) {
+  if (!(await hasStoredList(of.name))) return undefined;
+  return previewList({ contract: of.name, file, merges: false, overwrites: false, samePeople });
+}
+
 async function planOf(of: Community, file: File, options: Options) {
   const job = await runJob<Report, ListArgs>(
     { name: "import-members", actions: LIST_EVENTS, of, as: visit() },
@@ -96,10 +104,19 @@ async function planOf(of: Community, file: File, options: Options) {
   );
   checkAmounts(job.report?.changes ?? [], job.events);
   const people = job.report?.people ?? [];
-  const lost = await droppedBy(of, file, job.report ?? {});
+  const hasNames = people.some(({ name }) => name);
+  const samePeople = options["same-person"];
+  const checked = hasNames
+    ? await compareWithStored(of, file, samePeople).catch(orElse(undefined))
+    : undefined;
+  const lost = await droppedBy(of, job.report ?? {}, checked);
+  const plan = { ...job, ...lost, hasNames, samePeople };
+  // The row of a successor would change her predecessor's meters, before the list is stored.
+  const successors = checked?.findings.filter((one) => suggests([one], "same-person")) ?? [];
+  if (successors.length > 0) return { ...plan, report: undefined, findings: successors };
   if (people.length > 0 && lost.dropped === 0) await adoptMemberList(of.name, file, people);
   adoptMeterNumbers(job.report?.meters ?? []);
-  return { ...job, ...lost, hasNames: people.some(({ name }) => name) };
+  return plan;
 }
 
 type Plan = Awaited<ReturnType<typeof planOf>>;
@@ -110,6 +127,7 @@ function questionsOf({ findings, report }: Found<Plan>): Question[] {
   const why = t("community.taken");
   return [
     ...suggested(findings, ["dates", "decimal", { ...remove, isOffer: true }]),
+    ...samePersonQuestions(findings),
     ...(report?.taken ?? []).map((name) => ({ ...questionAbout("same-person", name), why })),
   ];
 }
@@ -183,6 +201,7 @@ function Preview({ of, file, job, signing, isDone }: Shown<Plan> & { of: Communi
         <Storage
           contract={of.name}
           file={file}
+          samePeople={job.samePeople}
           atOnce={isDone && dropped + droppedMeters.length === 0}
         />
       )}

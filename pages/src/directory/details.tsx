@@ -19,6 +19,7 @@ import {
   meterNeedOf,
   OlderAccountError,
   removePerson,
+  SuccessorError,
 } from "./person";
 
 const ADDRESS = ["address", "street", "postcode", "city", "country"];
@@ -70,6 +71,7 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
   const [values, setValues] = useState(person.fields);
   const [error, setError] = useState<FieldError>();
   const [isOlderAccount, setOlderAccount] = useState(false);
+  const [successor, setSuccessor] = useState<"asked" | "same person">();
   // A first street replaces an address in one field.
   const moves = Boolean(seen.address && !seen.street && values.street?.trim());
   const entered: Values = moves ? { ...values, address: "" } : values;
@@ -90,9 +92,11 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
   function onValues(next: Values): void {
     if (error && next[error.column] !== values[error.column]) setError(undefined);
     setOlderAccount(false);
+    setSuccessor(undefined);
     setValues(next);
   }
-  async function save(revertsAccount = false): Promise<void> {
+  async function save(revertsAccount = false, isSamePerson = successor === "same person") {
+    if (isSamePerson) setSuccessor("same person");
     if (changes.length === 0 && !person.lost) return props.onCancel();
     setError(undefined);
     // Giving her name accepts the last known row, even if nothing else changes.
@@ -102,7 +106,8 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
       ...by("new"),
     };
     const edit = { contract, party: person.party, set, was: by("old"), revertsAccount };
-    await editPerson(edit).then(props.onSaved, (cause) => {
+    await editPerson({ ...edit, isSamePerson }).then(props.onSaved, (cause) => {
+      if (cause instanceof SuccessorError) return setSuccessor("asked");
       if (cause instanceof OlderAccountError) return setOlderAccount(true);
       if (!(cause instanceof FieldError)) throw cause;
       setError(cause);
@@ -127,6 +132,12 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
           {changesAccount && !person.lost && (
             <p>{t(person.registered ? "details.waits" : "details.at_once")}</p>
           )}
+        </Notice>
+      )}
+      {successor === "asked" && (
+        <Notice tone="bad" focus>
+          <p>{t("details.successor.help")}</p>
+          <Action kind="danger" label={t("details.successor.same")} run={() => save(false, true)} />
         </Notice>
       )}
       {isOlderAccount && (

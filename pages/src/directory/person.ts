@@ -11,6 +11,7 @@ import {
 } from "../outbox/requests";
 import { noteChange, oncePerScreen } from "../shell/cache";
 import { desk, type Work } from "../shell/desk";
+import { suggests } from "../shell/findings";
 import { atThisGateway, hasDirectory, reloadNames } from "../shell/names";
 import { rejectionText } from "../shell/problem";
 import { contractsSignedByVisitor } from "../shell/roles";
@@ -52,6 +53,8 @@ export interface Edit {
   isNew?: boolean;
   /** An older account may replace one that was lost with a restore. */
   revertsAccount?: boolean;
+  /** Both her name and her account may change. */
+  isSamePerson?: boolean;
   /** Rows of a member list, each with `meter`, to change or add. */
   meters?: Values[];
 }
@@ -77,6 +80,9 @@ export class FieldError extends UserError {
 /** The edit needs `revertsAccount`. */
 export class OlderAccountError extends UserError {}
 
+/** The edit needs `isSamePerson`. */
+export class SuccessorError extends UserError {}
+
 type Args = { list_of: string; checker?: string; entries?: { who: string }[]; people?: string[] };
 type Options = Record<string, string>;
 
@@ -93,6 +99,9 @@ async function refusal(work: Work): Promise<UserError> {
   const why = (await translatedMessages(work)).join(" · ");
   const { column, current, needs_revert_account } = JSON.parse(work.output || "{}");
   if (needs_revert_account) return new OlderAccountError(t("details.revert.help"));
+  if (suggests(work.findings, "same-person")) {
+    return new SuccessorError(t("details.successor.help"));
+  }
   if (column === undefined) return new UserError(t("details.refused", { why }));
   const field = fieldLabel(column);
   const message =
@@ -194,6 +203,7 @@ export async function editPerson(edit: Edit): Promise<Edited> {
     ...linesOption("was", was),
     ...(edit.isNew && { new: "true" }),
     ...(edit.revertsAccount && { "revert-account": "true" }),
+    ...(edit.isSamePerson && { "same-person": edit.party }),
   });
   // Only now is the party hers: a colleague may have added somebody under it at the same time.
   for (const meter of meters) {
@@ -204,11 +214,13 @@ export async function editPerson(edit: Edit): Promise<Edited> {
 }
 
 /** Throws what `editPerson` would, but stores nothing. */
-export async function tryEdit({ contract, party, set, isNew, meters = [] }: Edit): Promise<void> {
+export async function tryEdit(edit: Edit): Promise<void> {
+  const { contract, party, set, isNew, meters = [] } = edit;
+  const same = edit.isSamePerson && { "same-person": party };
   for (const meter of meters.length > 0 ? meters : [{}]) {
     const values = linesOption("set", { ...set, ...meter });
     const options = { contract, who: party, new: `${!!isNew}`, "dry-run": "true", ...values };
-    const work = await run("directory-edit", options);
+    const work = await run("directory-edit", { ...options, ...same });
     if (work.exit !== 0) throw await refusal(work);
   }
 }

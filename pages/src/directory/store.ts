@@ -47,6 +47,8 @@ interface Upload {
   merges: boolean;
   /** The file also undoes later edits of single people. */
   overwrites: boolean;
+  /** The parties who have both a new name and a new account, one in each line. */
+  samePeople?: string | undefined;
 }
 
 /** `preview` is undefined if the file has errors, which are then among the findings. */
@@ -72,11 +74,12 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
 
 /** Removals need no further consent, because the preview shows them. */
 async function runStore(upload: Upload, more: Record<string, string>) {
-  const { contract, file, merges, overwrites } = upload;
+  const { contract, file, merges, overwrites, samePeople } = upload;
   const options = {
     contract,
     [merges ? "merge" : "remove-missing"]: "true",
     ...(overwrites && { overwrite: "true" }),
+    ...(samePeople && { "same-person": samePeople }),
     ...more,
   };
   const order = { options, files: [{ role: "list", file }] };

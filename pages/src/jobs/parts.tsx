@@ -230,8 +230,13 @@ export function PointsField({ contract }: { contract: string }) {
 }
 
 /** Says that the list is stored, or offers to store it. `atOnce` skips the offer. */
-export function Storage(props: { contract: string; file: File; atOnce?: boolean }) {
-  const { contract, file } = props;
+export function Storage(props: {
+  contract: string;
+  file: File;
+  atOnce?: boolean;
+  samePeople?: string | undefined;
+}) {
+  const { contract, file, samePeople } = props;
   const [accepted, setAccepted] = useState<File>();
   const isStored = useStoredFile(contract) === file;
   if (!hasDirectory()) return null;
@@ -246,7 +251,7 @@ export function Storage(props: { contract: string; file: File; atOnce?: boolean 
     return (
       <Storing
         key={file}
-        {...{ contract, file }}
+        {...{ contract, file, samePeople }}
         isSecondStep={props.atOnce}
         onStored={() => markStored(contract, file)}
       />

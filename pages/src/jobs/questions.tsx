@@ -73,6 +73,11 @@ export function suggested(findings: Finding[], questions: (Question | string)[])
     .filter(({ option }) => suggests(findings, option));
 }
 
+/** For each row of a people list whose name and account both change. */
+export function samePersonQuestions(findings: Finding[]): Question[] {
+  return suggestedValues(findings, "same-person").map((one) => questionAbout("same-person", one));
+}
+
 /** `missing`: the meters that the files lack. */
 export function meterFileQuestions(findings: Finding[], missing: string[] = []): Question[] {
   const without = questionAbout("without", missing.join("\n"), format.list(missing.map(withName)));

@@ -11,10 +11,12 @@ import {
   storeList,
 } from "../directory/store";
 import { Choice, Field, Form } from "../shell/controls";
+import type { Finding } from "../shell/findings";
 import { Badge, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { Said } from "./parts";
+import { type Answers, optionsOf, Questions, samePersonQuestions } from "./questions";
 
 function ChangeTable({ caption, changes }: { caption: string; changes: Change[] }) {
   const difference = (change: Change) => (
@@ -113,6 +115,26 @@ function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: bo
   );
 }
 
+function Refused(props: { findings: Finding[]; onSamePeople(parties: string): void }) {
+  const { findings } = props;
+  const [answers, setAnswers] = useState<Answers>({});
+  const questions = samePersonQuestions(findings);
+  if (questions.length === 0) {
+    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  }
+  return (
+    <>
+      <Said tone="warn" title={t("community.asks")} lines={findings} />
+      <Questions
+        {...{ questions, answers }}
+        isNext
+        onAnswer={(answer) => setAnswers({ ...answers, ...answer })}
+        onCheck={() => props.onSamePeople(optionsOf(questions, answers)["same-person"] ?? "")}
+      />
+    </>
+  );
+}
+
 function needsNoReview({ isSigned, report, keepsEdits, overwrites }: Preview): boolean {
   return !isSigned && report.changes.length === 0 && !keepsEdits && !overwrites;
 }
@@ -122,27 +144,31 @@ export function Storing(props: {
   contract: string;
   file: File;
   merges?: boolean;
+  /** What she has confirmed in an earlier step. */
+  samePeople?: string | undefined;
   /** It follows another signature, after which she may believe that she is done. */
   isSecondStep?: boolean;
   onStored(): void;
 }) {
   const [isStored, setStored] = useState(false);
   const [overwrites, setOverwrites] = useState(false);
+  const [samePeople, setSamePeople] = useState(props.samePeople ?? "");
+  const addSamePeople = (more: string) => setSamePeople(`${samePeople}\n${more}`.trim());
   function onStored(): void {
     setStored(true);
     props.onStored();
   }
   const load = useLoad(async () => {
     const { contract, file, merges = false } = props;
-    const checked = await previewList({ contract, file, merges, overwrites });
+    const checked = await previewList({ contract, file, merges, overwrites, samePeople });
     if (checked.preview && needsNoReview(checked.preview)) {
       await storeList(checked.preview);
       onStored();
     }
     return checked;
-  }, [overwrites]);
+  }, [overwrites, samePeople]);
   function show({ preview, findings }: Checked) {
-    if (!preview) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+    if (!preview) return <Refused findings={findings} onSamePeople={addSamePeople} />;
     const notes = findings.length > 0 && (
       <Said tone="warn" title={t("community.notes")} lines={findings} />
     );

@@ -115,7 +115,10 @@ function editOf(plan: Plan, stored: Details | undefined): Edit | undefined {
   const changed = cells.filter(([column, text]) => text !== (stored?.[column] ?? ""));
   if (changed.length + meters.length === 0) return undefined;
   const was = Object.fromEntries(changed.map(([column]) => [column, stored?.[column] ?? ""]));
-  return { contract, party, set: Object.fromEntries(changed), was, meters, isNew: !stored };
+  const set = Object.fromEntries(changed);
+  // What an interrupted attempt has stored may be corrected freely.
+  const isSamePerson = plan.begun?.party === party;
+  return { contract, party, set, was, meters, isNew: !stored, isSamePerson };
 }
 
 /** Stores and records nothing. Throws UserError, and FieldError for one of her details. */

@@ -241,10 +241,21 @@ def imported_members(office: Office) -> None:
     contract = "solar.second"
     deploy_community(office.bench, contract)
 
-    def run(account: int, *options: object) -> Any:
-        file = office.variant(f"Member number,Meter,Name,IBAN\norganiser,,Club,\n"
-                              f"1,14000000000001,Ida,{play_bank.iban('FR', account)}\n".encode())
-        return office.json("community", "import", "members", contract, file, *options)
+    ida = f"{contract}.m1"
+
+    def sheet(account: int, name: str = "Ida") -> Path:
+        return office.variant(f"Member number,Meter,Name,IBAN\norganiser,,Club,\n1,14000000000001,"
+                              f"{name},{play_bank.iban('FR', account)}\n".encode())
+
+    def run(account: int, *options: object, name: str = "Ida") -> Any:
+        return office.json("community", "import", "members", contract, sheet(account, name),
+                           *options)
+
+    def refusal(*words: object) -> str:
+        before = office.files()
+        said = str(office.run(*words, code=2).stderr)
+        check(office.files() == before, "a refusal stores nothing")
+        return said
 
     requests = Path(office.desk.path("import.jsonl"))
     equal(run(1, "--out", requests)["directory"]["count"], 2, "an import stores the list")
@@ -252,7 +263,14 @@ def imported_members(office: Office) -> None:
     later = run(2)
     equal((later["there"], later["directory"]["changed"]), (1, 1), "and so does each later import")
     equal([a["party"] for a in office.json("directory", "list-waiting", contract)["accounts"]],
-          [f"{contract}.m1"], "whose changed account waits")
+          [ida], "whose changed account waits")
+    for words in (("community", "import", "members", contract, sheet(3, "Tom"), "--same-person=*"),
+                  ("directory", "store", contract, sheet(3, "Tom")),
+                  ("directory", "edit", contract, ida, "--set=name=Tom",
+                   f"--set=iban={play_bank.iban('FR', 3)}")):
+        check(f"{ida} is Ida" in refusal(*words), f"{words[1]}: a successor gets no old number")
+    equal(run(2, name="Ida Roux")["directory"]["changed"], 1, "a new name alone is no question")
+    equal(run(3, "--same-person", ida)["directory"]["changed"], 1, "and both can be confirmed")
 
 
 def main(bench: Any, _args: object) -> None:
