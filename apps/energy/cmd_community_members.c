@@ -372,8 +372,9 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "Party names are global. If a name belongs to another contract or institution,\n"
     "nothing is submitted (exit code 1) until --same-person confirms it.\n\n"
     "If FILE has names or accounts, it also replaces the stored people list, as with\n"
-    "`directory store`. It must then list all members. A row whose name and account\n"
-    "both change is refused, unless --same-person names that member.",
+    "`directory store`. It must then list all who have a meter, a balance or a month\n"
+    "that can be corrected. A row whose name and account both change is refused,\n"
+    "unless --same-person names that member.",
     OPTIONS,
     "  concordat community import members solar.roq members.csv\n"
     "  concordat community import members solar.roq members.csv --same-person lea.martin\n"

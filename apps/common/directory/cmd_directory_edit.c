@@ -6,6 +6,7 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_changes.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/needed_people.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/person_edit.h"
 #include "cli/common/findings_report.h"
@@ -101,13 +102,42 @@ static void report(const struct directory_command *c, const struct editing *x)
     }
 }
 
+/* A refusal's JSON also says what her erasure would warn of. */
+static err check_removal(struct directory_command *c, struct editing *x)
+{
+    const char *party = c->given->arguments[1];
+    struct person her = people_blank(party);
+    struct findings findings = {0};
+    TRY(law_compile(&c->law));
+    TRY(needed_people_check(&c->law, x->owner, &(struct people){.list = &her, .count = 1},
+                            &findings));
+    if (findings_report(&findings)) {
+        return open_amounts_warn_if_admitted(&c->law, party, &x->need);
+    }
+    c->code = EXIT_USAGE;
+    if (!c->given->json) {
+        return err_ok();
+    }
+    struct meter_needs needs;
+    const err e = meter_needs_read(&c->law, &needs);
+    const struct meter_need need = meter_needs_of(&needs, party);
+    meter_needs_done(&needs);
+    TRY(e);
+    show_json_line(json_pack("{ss sb so* so*}", "party", party, "needed", true, "admitted",
+                             need.is_admitted ? json_true() : NULL, "correctable_until",
+                             meter_need_day(&need)));
+    return err_ok();
+}
+
 static err edit_and_report(struct directory_command *c, struct editing *x)
 {
     const struct given *g = c->given;
     TRY(read_options(c, x));
     if (given_has(g, "remove")) {
-        TRY(law_compile(&c->law));
-        TRY(open_amounts_warn_if_admitted(&c->law, g->arguments[1], &x->need));
+        TRY(check_removal(c, x));
+    }
+    if (c->code != EXIT_DONE) {
+        return err_ok();
     }
     const struct person_edit_request request = {.law = &c->law,
                                                 .folder = &c->folder,

@@ -12,7 +12,10 @@ static const struct option OPTIONS[] = {
     CHECKER_OPTION,
     {"dry-run", NULL, "show the changes without storing them", false},
     {"merge", NULL, "add or update the file's people, and keep all others", false},
-    {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
+    {"remove-missing", NULL,
+     "accept a list that lacks most people or accounts, or members\nwhom a community may still "
+     "have to bill",
+     false},
     SAME_PERSON_OPTION,
     OVERWRITE_OPTION,
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},

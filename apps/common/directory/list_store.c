@@ -8,6 +8,7 @@
 #include "apps/common/directory/former_values.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/needed_people.h"
 #include "apps/common/directory/pruned_people.h"
 #include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/contacts.h"
@@ -158,6 +159,25 @@ static void check_not_cut_off(struct list_store *s, const struct people *before)
                    "the file seems to be cut off in this row; save it again, or, if it is "
                    "complete, end it with a line break");
     }
+}
+
+static err check_needed(struct list_store *s, const struct people *before)
+{
+    if (s->request.remove_missing) {
+        return err_ok();
+    }
+    struct people dropped;
+    people_init(&dropped);
+    for (const struct person *was = before->list; was < before->list + before->count; was++) {
+        const struct person *is = people_find(&s->people, was->cells[PEOPLE_PARTY]);
+        if (is == NULL ||
+            (is->cells[PEOPLE_NAME][0] == '\0' && was->cells[PEOPLE_NAME][0] != '\0')) {
+            people_add(&dropped, was);
+        }
+    }
+    const err e = needed_people_check(s->request.law, s->request.owner, &dropped, &s->findings);
+    people_done(&dropped);
+    return e;
 }
 
 static bool is_most(size_t part, size_t whole)
@@ -413,6 +433,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
         return err_ok();
     }
     check_successors(s, before);
+    TRY(check_needed(s, before));
     if (s->findings.fault_count > 0) {
         return err_ok();
     }

@@ -32,7 +32,7 @@ struct list_store_request {
     bool check;
     bool merge;            /* keep the people whom the file lacks; see people_merge */
     bool skips_former;     /* with `merge`: see former_values.h */
-    bool remove_missing;   /* accept a list without most people or accounts */
+    bool remove_missing;   /* accept a list without most people or accounts, or needed ones */
     bool overwrite;        /* discard the edits of single people that the file lacks */
     bool lost;             /* accept a folder without most salts */
     bool reverts_accounts; /* see lost_change.h; `lost` includes it */

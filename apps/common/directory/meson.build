@@ -35,6 +35,8 @@ office_sources += files(
   'list_store_report.c',
   'list_verify.c',
   'lost_change.c',
+  'meter_needs.c',
+  'needed_people.c',
   'office_term.c',
   'open_amounts.c',
   'person_edit.c',

@@ -1,10 +1,8 @@
 #include "apps/common/directory/open_amounts.h"
 
 #include <stdio.h>
-#include <time.h>
 
 #include "apps/common/directory/care_clients.h"
-#include "apps/common/directory/registry.h"
 #include "apps/common/retention/hold_events.h"
 #include "base/require.h"
 #include "cli/common/command.h"
@@ -266,33 +264,6 @@ err open_amounts_warn_of_balances(struct session *s, const char *party)
     return hold_each_contract(s, (void *)&party, warn_of_balance);
 }
 
-struct meter_search {
-    const char *party;
-    int32_t until; /* the day after the last of her meters; NO_DAY: she has none */
-};
-
-static void check_meter(void *context, struct table_row *row)
-{
-    struct meter_search *search = context;
-    if (strcmp(field_text(row, "owner"), search->party) == 0 &&
-        field_day(row, "until") > search->until) {
-        search->until = field_day(row, "until");
-    }
-}
-
-/* As `correctable` in the template `community`. NO_DAY if that has passed, or there is no term. */
-static int32_t last_day_of_corrections(const struct law *law, int32_t until, int32_t today)
-{
-    const int64_t months = rules_term_number(law_today(law), bytes_text("window_months"), today);
-    int32_t end = NO_DAY;
-    if (months <= 0 || until == NO_DAY || !civil_day_valid(until - 1) ||
-        civil_day_add_months(civil_day_month(until - 1), 1 + months, CIVIL_MISSING_DOWN, &end) !=
-            NUM_OK) {
-        return NO_DAY;
-    }
-    return today < end ? end - 1 : NO_DAY;
-}
-
 static bool runs_for(const json_t *agreement, const char *party, int32_t today)
 {
     int32_t last = NO_DAY;
@@ -341,28 +312,17 @@ json_t *meter_need_day(const struct meter_need *need)
 
 err open_amounts_warn_if_admitted(const struct law *law, const char *party, struct meter_need *ret)
 {
-    const int32_t today = registry_day(law, time(NULL));
-    struct meter_search search = {.party = party, .until = NO_DAY};
-    const struct table_scan scan = {.program = law->programs[0],
-                                    .table = "point", /* of the template `community` */
-                                    .view = ROWS_OPTIONAL,
-                                    .on_row = check_meter,
-                                    .ctx = &search};
-    struct rows rows;
-    if (program_has_field(scan.program, scan.table, "owner") &&
-        program_has_field(scan.program, scan.table, "until") &&
-        program_has_field(scan.program, scan.table, "meter")) {
-        TRY(rows_for_each(law->session, &scan, false, &rows));
-    }
-    *ret = (struct meter_need){.is_admitted = search.until > today};
-    const int32_t last =
-        ret->is_admitted ? NO_DAY : last_day_of_corrections(law, search.until, today);
+    struct meter_needs needs;
+    const err e = meter_needs_read(law, &needs);
+    const int32_t today = needs.today;
+    *ret = meter_needs_of(&needs, party);
+    meter_needs_done(&needs);
+    TRY(e);
     if (ret->is_admitted) {
         report_warning("%s still has a running meter, and cannot be billed without a name; set "
                        "the meter's last day",
                        party);
-    } else if (last != NO_DAY) {
-        ret->correctable_until[civil_day_print(last, ret->correctable_until)] = '\0';
+    } else if (ret->correctable_until[0] != '\0') {
         report_warning(
             "if the last month of %s is not billed yet, her final invoice needs her "
             "name. So does a correction, and her bills can be corrected until %s. For either, "

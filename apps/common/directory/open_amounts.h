@@ -4,8 +4,7 @@
 
 #include <jansson.h>
 
-#include "clients/core/contract_fetch.h"
-#include "rules/model/civil.h"
+#include "apps/common/directory/meter_needs.h"
 
 /* Checks that a party can be erased from the owner's list. Fails with CONFLICT, naming the amount,
  * if the party has an open bank order or a balance. Fails with DENIED if the profile cannot tell,
@@ -22,15 +21,7 @@ err open_amounts_find_balances(const struct law *law, const json_t *parties,
 /* Warns of each contract in which the profile sees such a balance. Resets the session's arena. */
 err open_amounts_warn_of_balances(struct session *s, const char *party) ERR_MUST_USE;
 
-/* Why an energy community may still have to bill a party. */
-struct meter_need {
-    /* She has a meter whose last day has not passed. */
-    bool is_admitted;
-    /* Otherwise the last day on which her bills can be corrected, or "". */
-    char correctable_until[CIVIL_DATE_TEXT_MAX + 1];
-};
-
-/* Warns of either, and of a care agreement that is, or may be, still running. */
+/* Warns of either need, and of a care agreement that is, or may be, still running. */
 err open_amounts_warn_if_admitted(const struct law *law, const char *party,
                                   struct meter_need *ret) ERR_MUST_USE;
 

@@ -178,7 +178,17 @@ function Leaving(props: Shown & { erases: boolean; onDone(): void; onCancel(): v
   const load = useLoad(() => meterNeedOf(contract, party), [contract, party]);
   const leave = () => (erases ? erasePerson : removePerson)(contract, party).then(props.onDone);
   if (load.state === "loading") return <Waiting />;
-  const { admitted, correctable_until: until } = load.value ?? {};
+  const { admitted, correctable_until: until, refusal } = load.value ?? {};
+  if (refusal && !erases) {
+    return (
+      <Notice tone="bad" focus>
+        <p>{t("details.refused", { why: refusal })}</p>
+        <button type="button" onClick={props.onCancel}>
+          {t("shell.cancel")}
+        </button>
+      </Notice>
+    );
+  }
   return (
     <>
       {person.listed && <Incomplete load={load} />}

@@ -239,6 +239,8 @@ export async function removeMeter(contract: string, party: string, meter: Values
 export interface MeterNeed {
   admitted?: boolean;
   correctable_until?: string;
+  /** Why she cannot be removed from the list. */
+  refusal?: string;
 }
 
 export async function meterNeedOf(contract: string, party: string): Promise<MeterNeed> {
@@ -248,8 +250,10 @@ export async function meterNeedOf(contract: string, party: string): Promise<Mete
     remove: "true",
     "dry-run": "true",
   });
+  const { needed, ...need } = JSON.parse(work.output || "{}");
+  if (needed) return { ...need, refusal: (await translatedMessages(work)).join(" · ") };
   if (work.exit !== 0) throw await refusal(work);
-  return JSON.parse(work.output);
+  return need;
 }
 
 /** Her versions stay. */

@@ -49,6 +49,8 @@ interface Upload {
   overwrites: boolean;
   /** The parties who have both a new name and a new account, one in each line. */
   samePeople?: string | undefined;
+  /** It lacks most people or accounts, but nobody who is still needed. */
+  removesMost?: boolean;
 }
 
 /** `preview` is undefined if the file has errors, which are then among the findings. */
@@ -72,12 +74,12 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
   return findings.map(translate);
 }
 
-/** Removals need no further consent, because the preview shows them. */
 async function runStore(upload: Upload, more: Record<string, string>) {
-  const { contract, file, merges, overwrites, samePeople } = upload;
+  const { contract, file, merges, overwrites, samePeople, removesMost } = upload;
   const options = {
     contract,
-    [merges ? "merge" : "remove-missing"]: "true",
+    ...(merges && { merge: "true" }),
+    ...(removesMost && { "remove-missing": "true" }),
     ...(overwrites && { overwrite: "true" }),
     ...(samePeople && { "same-person": samePeople }),
     ...more,
@@ -96,6 +98,10 @@ export async function previewList(upload: Upload): Promise<Checked> {
     "dry-run": "true",
     "revert-account": "true",
   });
+  // Such removals need no further consent, because the preview shows them.
+  if (exit !== 0 && JSON.parse(output || "{}").needs_remove_missing) {
+    return previewList({ ...upload, removesMost: true });
+  }
   if (exit !== 0) return { findings, preview: undefined };
   const report: Report = JSON.parse(output);
   // The report has only the user names of those who share an account.

@@ -118,7 +118,7 @@ def bad_files(office: Office) -> None:
     cases = [("cut off", 2, whole[:-25]),
              ("cut off", 2, whole[:whole.index(b"roof,") + 2]),
              ("cut off", 2, whole[:whole.index(b"roof,")] + bytes(20)),
-             ("lacks 3 of 4 people", 1, whole[:whole.index(b"bakery,")]),
+             ("home still has a meter", 2, whole[:whole.index(b"bakery,")]),
              ("4 of 4 accounts", 1, whole.replace(b"iban", b"bank")),
              ("never ends", 2, whole + b'x,"open'),
              ("twice", 2, whole + b"roof,Again\n"),
@@ -202,7 +202,7 @@ def jobs_without_index(office: Office) -> None:
         few = whole[:whole.index(b"bakery,")]
         equal((job("directory-store", few + b"bakery,Hol")["exit"],
                job("directory-store", few)["exit"], office.stored.read_bytes()),
-              (2, 1, whole), "a cut-off upload is refused, and so is a short one")
+              (2, 2, whole), "a cut-off upload is refused, and so is a short one")
         stored = job("directory-store", few, **{"remove-missing": "true"})
         equal((json.loads(stored["output"])["people"], stored["files"], office.stored.read_bytes()),
               ([{"party": OWN, "name": f"Holder {OWN}", "role": False}], [], few),

@@ -146,7 +146,7 @@ def corrected_typo(office: Office) -> None:
 
 
 def seven_days(office: Office, clock: Clock) -> None:
-    office.store(file=office.variant(office.without("roof")))
+    office.store("--remove-missing", file=office.variant(office.without("roof")))
     office.move_account("home", 3)
     office.store()
     office.run("directory", "dispute", SOLAR, "home", by="home")
@@ -271,6 +271,24 @@ def imported_members(office: Office) -> None:
         check(f"{ida} is Ida" in refusal(*words), f"{words[1]}: a successor gets no old number")
     equal(run(2, name="Ida Roux")["directory"]["changed"], 1, "a new name alone is no question")
     equal(run(3, "--same-person", ida)["directory"]["changed"], 1, "and both can be confirmed")
+
+    def kept_for(cause: str) -> None:
+        for her_row in "", "1,14000000000001,\n":
+            file = office.variant(f"Member number,Meter,Name\norganiser,,Club\n{her_row}"
+                                  "2,14000000000002,Max\n".encode())
+            for command in ("community", "import", "members"), ("directory", "store"):
+                check(cause in refusal(*command, contract, file), f"{command[1]}: {cause}")
+        check(cause in refusal("directory", "edit", contract, ida, "--remove"), f"edit: {cause}")
+
+    kept_for(f"{ida} still has a meter")
+    last_day = datetime.date.today() - datetime.timedelta(2)
+    office.bench.run("submit", contract, "leave", "--as", OWN, f"--arg=who={ida}",
+                     f"--arg=last_day={last_day}")
+    kept_for(f"the bills of {ida} can be corrected until")
+    office.bench.run("submit", contract, "adjust", "--as", OWN, f"--arg=who={ida}",
+                     "--arg=kind=opening", "--arg=amount=26.84 EUR", f"--arg=day={last_day}",
+                     "--arg=reason=Earlier bills")
+    kept_for(f"{ida} still has a debt or a credit")
 
 
 def main(bench: Any, _args: object) -> None:

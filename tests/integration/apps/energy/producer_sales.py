@@ -324,7 +324,8 @@ def erased_buyer(c):
     equal(c.close("2022-11", "--dry-run")["erased"], [], "listed again, she has a name")
     shorter = c.home / "shorter.csv"
     shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
-    check("1 removed" in c.run("directory", "store", c.contract, shorter).stdout, "her row goes")
+    check("1 removed" in c.run("directory", "store", c.contract, shorter,
+                               "--remove-missing").stdout, "her row goes")
     said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL).stderr
     check("without a name" in said and "before you run `concordat invoice write`" in said,
           "a missing row gets the warning, with a remedy that is still possible: " + said)
