@@ -1,5 +1,6 @@
 #include "apps/common/directory/edited_table.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "apps/common/directory/list_edits.h"
@@ -389,6 +390,37 @@ json_t *edited_table_meter_columns(const struct people_table *t)
     return headings;
 }
 
+static void fold_meter(struct bytes cell, char ret[static PEOPLE_CELL_MAX + 1])
+{
+    uint8_t joined[PEOPLE_CELL_MAX];
+    size_t size = 0;
+    for (size_t i = 0; i < cell.size && size < sizeof joined; i++) {
+        if (cell.data[i] != ' ') {
+            joined[size++] = cell.data[i];
+        }
+    }
+    const struct bytes key = meter_number_key(bytes_of(joined, size));
+    for (size_t i = 0; i < key.size; i++) {
+        if (isalnum(key.data[i])) {
+            *ret++ = (char)tolower(key.data[i]);
+        }
+    }
+    *ret = '\0';
+}
+
+static bool is_same_meter(struct bytes a, struct bytes b)
+{
+    char folded[2][PEOPLE_CELL_MAX + 1];
+    fold_meter(a, folded[0]);
+    fold_meter(b, folded[1]);
+    return strcmp(folded[0], folded[1]) == 0;
+}
+
+bool edited_table_same_meter(const char *a, const char *b)
+{
+    return is_same_meter(bytes_text(a), bytes_text(b));
+}
+
 /* Days in another notation than YYYY-MM-DD are left to the import of the list. */
 static bool holds_from(const struct row *row, const struct meter_columns *c, const char *since)
 {
@@ -415,7 +447,9 @@ const char *edited_table_other_holder(const struct people_table *t, const char *
     for (size_t i = 0; i < t->list.count; i++) {
         const struct row *row = &t->list.rows[i];
         if (t->parties[i] != NULL && strcmp(t->parties[i], name) != 0 &&
-            has_meter(row, &c, meter, produces) && holds_from(row, &c, since)) {
+            number_blank(list_text(row, c.at[PRICE])) != produces &&
+            is_same_meter(list_text(row, c.at[METER]), bytes_text(meter)) &&
+            holds_from(row, &c, since)) {
             return t->parties[i];
         }
     }

@@ -42,6 +42,9 @@ json_t *edited_table_meters(const struct people_table *t, const char *name);
 /* The English headings of the columns that describe a meter, as a new array. */
 json_t *edited_table_meter_columns(const struct people_table *t);
 
+/* Whether the imports take two cells for one meter: they ignore case, spaces and punctuation. */
+bool edited_table_same_meter(const char *a, const char *b);
+
 /* Another member who has this meter without a last day, or until `since` or later; else NULL. */
 const char *edited_table_other_holder(const struct people_table *t, const char *name,
                                       const char *meter, bool produces, const char *since);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/former_values.h"
 #include "apps/common/directory/list_adoption.h"
@@ -431,6 +432,9 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     }
     if (s->findings.fault_count > 0) {
         return err_ok();
+    }
+    if (s->signs) {
+        holders_check(&s->people, &s->findings);
     }
     check_successors(s, before);
     TRY(check_needed(s, before));

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/list_store.h"
@@ -151,6 +152,7 @@ static err change_cells(struct person_edit *e)
     const struct person_edit_request *r = &e->request;
     const struct person *before = row_before(e);
     e->next = before != NULL ? *before : people_blank(e->party);
+    e->next.at.file = NULL; /* so that findings name no file */
     const bool moves = replaces_address(r->set, &e->next);
     const bool needs_name = has_no_values(e) && (r->adds || sets_cells(r));
     for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {
@@ -182,6 +184,36 @@ static err change_cells(struct person_edit *e)
         }
     }
     return err_ok();
+}
+
+/* The index has no mandates, so this reads the whole file. */
+static void check_mandate_is_free(struct person_edit *e)
+{
+    struct people all;
+    struct findings of_file = {0};
+    stored_list_parse(&e->list.stored, e->list.stored.path, &all, &of_file);
+    for (const struct person *other = all.list; other < all.list + all.count; other++) {
+        if (strcmp(other->cells[PEOPLE_PARTY], e->party) != 0) {
+            holders_check_pair(&e->next, other, &e->findings);
+        }
+    }
+    findings_done(&of_file);
+    people_done(&all);
+}
+
+/* Each value may be valid, and her row as a whole still stop all bank files. */
+static void check_row(struct person_edit *e)
+{
+    const struct person *before = row_before(e);
+    const char *mandate = e->next.cells[PEOPLE_MANDATE];
+    holders_check_account(&e->next, &e->findings);
+    if (e->list.stored.has_file && is_filled(mandate) &&
+        (before == NULL || strcmp(before->cells[PEOPLE_MANDATE], mandate) != 0)) {
+        check_mandate_is_free(e);
+    }
+    if (strcmp(e->party, e->request.owner) != 0) {
+        successor_check(before, &e->next, e->request.same_people, &e->findings);
+    }
 }
 
 static void add_sharer(void *context, const char *party)
@@ -385,7 +417,7 @@ static err change_meters(struct person_edit *e, const struct people_table *table
     bool found = false;
     JSON_EACH (row, rows) {
         const bool has_price = json_object_get(row, "price") != NULL;
-        if (meter_number_equal(json_get_text(row, "meter"), meter) &&
+        if (edited_table_same_meter(json_get_text(row, "meter"), meter) &&
             (json_object_get(set, "price") == NULL || has_price == produces)) {
             if (e->request.removes_meter) {
                 remove_meter(e, row, has_price);
@@ -600,8 +632,8 @@ err person_edit_run(const struct person_edit_request *request, struct person_edi
     TRY(find_person(ret));
     TRY(check_presence(ret));
     TRY(change_cells(ret));
-    if (ret->findings.fault_count == 0 && strcmp(ret->party, request->owner) != 0) {
-        successor_check(row_before(ret), &ret->next, request->same_people, &ret->findings);
+    if (ret->findings.fault_count == 0 && sets_cells(request)) {
+        check_row(ret);
     }
     if (ret->findings.fault_count > 0) {
         return err_ok();

@@ -431,11 +431,10 @@ static void change_unlisted(struct comparison *c, struct held_meter *meter)
     meter->number = rival == NULL ? NULL : rival->number;
     if (map_get(&c->listed_owners, bytes_text(meter->owner)) == NULL) {
         if (rival != NULL) {
-            find_warning(
-                f, &rival->at, bytes_text(rival->number),
-                "%s and %s have the same meter on the same days; correct the first and last "
-                "days, and import the member list",
-                meter->owner, rival->owner);
+            find_fault(f, &rival->at, bytes_text(rival->number),
+                       "%s and %s have the same meter on the same days; correct the first and last "
+                       "days, and import the member list",
+                       meter->owner, rival->owner);
         }
     } else if (c->request->remove_missing) {
         meter->after = (struct spans){0};

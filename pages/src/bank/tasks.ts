@@ -106,15 +106,12 @@ function blockedTasks(of: Bank, due: Due | undefined): Task[] {
 
 async function tasksOf(of: Bank): Promise<Task[]> {
   const { collect, pay, book, due } = await bankSteps(of);
-  // As when the list differs from the ledger. A list without accounts is a usage error instead.
+  // As when the list differs from the ledger, or has a faulty row. One without accounts has none.
+  const isStuck =
+    due?.exit === EXIT_REFUSED ||
+    due?.findings.some(({ severity, line }) => severity === "error" && !!line);
   const stuck = { href: bankHref(of), title: t("bank.task.stuck"), subject: of.title() };
-  return [
-    ...collect,
-    ...pay,
-    ...book,
-    ...blockedTasks(of, due),
-    ...(due?.exit === EXIT_REFUSED ? [stuck] : []),
-  ];
+  return [...collect, ...pay, ...book, ...blockedTasks(of, due), ...(isStuck ? [stuck] : [])];
 }
 
 export async function bankTasks(): Promise<Promise<Task[]>[]> {

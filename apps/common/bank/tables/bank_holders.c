@@ -1,7 +1,11 @@
 #include "apps/common/bank/tables/bank_holders.h"
 
+#include <ctype.h>
 #include <stdlib.h>
+#include <strings.h>
 
+#include "apps/common/bank/tables/bank_due.h"
+#include "apps/common/directory/commitment.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/require.h"
@@ -10,13 +14,22 @@
 #include "input/json_access.h"
 #include "rules/rules.h"
 
-enum { SHARERS_MAX = 5 };
+enum {
+    SHARERS_MAX = 5,
+    MANDATE_AHEAD_DAYS_MAX = 366, /* some offices enter the day from which it is to be used */
+};
+
+/* An edited row is in no file. */
+static const struct place *place_of(const struct person *p)
+{
+    return p->at.file == NULL ? NULL : &p->at;
+}
 
 static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)
 {
     const char *cell = p->cells[c][0] == '\0' ? p->cells[PEOPLE_PARTY] : p->cells[c];
     /* With the party in the text each row is told, not the first of each kind. */
-    find_fault(f, &p->at, bytes_text(cell), "%s (%s)", why, p->cells[PEOPLE_PARTY]);
+    find_fault(f, place_of(p), bytes_text(cell), "%s (%s)", why, p->cells[PEOPLE_PARTY]);
 }
 
 static void take(struct findings *f, const struct person *p, enum people_column c,
@@ -124,16 +137,58 @@ bool holders_with_address(const struct holders *h, const struct sepa_holder *acc
     return ret->country[0] != '\0';
 }
 
+void holders_check_account(const struct person *person, struct findings *f)
+{
+    struct sepa_holder account = {0};
+    take_person(f, NULL, person, &account);
+    if (account.mandate[0] != '\0' && account.signed_day > bank_today() + MANDATE_AHEAD_DAYS_MAX) {
+        fault(f, person, PEOPLE_SIGNED,
+              "this mandate's date is more than a year ahead; check the year");
+    }
+}
+
+static bool has_mandate(const struct person *p)
+{
+    return p->cells[PEOPLE_IBAN][0] != '\0' && p->cells[PEOPLE_MANDATE][0] != '\0';
+}
+
+/* One payer may have several member numbers, and one mandate for all of them. */
+void holders_check_pair(const struct person *person, const struct person *other, struct findings *f)
+{
+    if (has_mandate(person) && has_mandate(other) &&
+        strcasecmp(person->cells[PEOPLE_MANDATE], other->cells[PEOPLE_MANDATE]) == 0 &&
+        !committed_value_equal(person, other, PEOPLE_IBAN)) {
+        find_fault(f, place_of(person), bytes_text(person->cells[PEOPLE_MANDATE]),
+                   "%s has this mandate reference for another account; each mandate needs its own",
+                   other->cells[PEOPLE_PARTY]);
+    }
+}
+
+static void check_references(const struct people *people, struct findings *f)
+{
+    struct map holders;
+    map_init(&holders, 0, 0);
+    for (struct person *p = people->list; p < people->list + people->count; p++) {
+        char reference[PEOPLE_CELL_MAX];
+        const size_t size = strnlen(p->cells[PEOPLE_MANDATE], sizeof reference);
+        for (size_t i = 0; i < size; i++) {
+            reference[i] = (char)tolower((unsigned char)p->cells[PEOPLE_MANDATE][i]);
+        }
+        const struct person *earlier =
+            has_mandate(p) ? map_put(&holders, bytes_of(reference, size), p) : NULL;
+        if (earlier != NULL) {
+            holders_check_pair(p, earlier, f);
+        }
+    }
+    map_done(&holders);
+}
+
 void holders_check(const struct people *people, struct findings *f)
 {
-    char unused[SEPA_ID_SIZE];
     for (size_t i = 0; i < people->count; i++) {
-        take(f, &people->list[i], PEOPLE_IBAN, iban_parse, unused);
-        take(f, &people->list[i], PEOPLE_BIC, sepa_bic, unused);
-        take(f, &people->list[i], PEOPLE_CREDITOR, sepa_creditor, unused);
-        take(f, &people->list[i], PEOPLE_MANDATE, sepa_mandate, unused);
+        holders_check_account(&people->list[i], f);
     }
-    people_check_mandates(people, f);
+    check_references(people, f);
 }
 
 static struct bytes text_of(const json_t *object, const char *name)

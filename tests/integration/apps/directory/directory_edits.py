@@ -199,6 +199,24 @@ def accounts(office: Office) -> None:
     restored(office, old, iban)
 
 
+def unusable_rows(office: Office) -> None:
+    """Each value is valid by itself."""
+    taken = show(office, "home")["fields"]["mandate"]
+    iban, far = play_bank.iban("DE", 79), datetime.date.today() + datetime.timedelta(3650)
+    before = office.files()
+    for cause, account, mandate, signed in [
+            ("needs the day on which it was signed", iban, "M-79", ""),
+            ("more than a year ahead", iban, "M-79", str(far)),
+            ("home has this mandate reference", iban, taken.lower(), "2020-01-15"),
+            ("city and country", play_bank.iban("CH", 79), "", "")]:
+        check(cause in edit(office, "nina", "--new", code=2, name="Nina", iban=account,
+                            mandate=mandate, signed=signed), f"a form refuses: {cause}")
+        row = f"nina,Nina,{account},{mandate},{signed},\r\n".encode()
+        check(cause in office.refusal(office.variant(office.file.read_bytes() + row), code=2),
+              "and so does an upload")
+    check(office.files() == before, "nothing was stored")
+
+
 def restored(office: Office, old: str, iban: str) -> None:
     """The folder lacks the account of roof, the street of home, and all of late."""
     check("are lost" in office.export(code=1).stderr, "a backup from before the edits pays nobody")
@@ -314,8 +332,10 @@ def member_list(office: Office) -> None:
              ["3", "", "", "", "", "AT005", "0.12", "", ""]]
     equal([list(row.values()) for row in rows(download(office, CLUB))], table,
           "a member list keeps its rows and columns")
-    check("has the meter" in office.run("directory", "edit", CLUB, f"{CLUB}.m2", "--set",
-                                        "meter=AT004", code=1).stderr, "a meter has one holder")
+    for spelling in "AT004", "at004", "AT 004", "AT-004":
+        check("has the meter" in office.run("directory", "edit", CLUB, f"{CLUB}.m2", "--set",
+                                            f"meter={spelling}", code=1).stderr,
+              f"a meter has one holder, also as {spelling}")
     check("member numbers" in edit(office, "eva", "--new", of=CLUB, name="Eva", code=2),
           "and a member has a number")
     report = office.json("community", "import", "members", CLUB, sheet)["directory"]
@@ -392,6 +412,7 @@ def main(bench: Any, _args: object) -> None:
     numbers(office)
     shutil.rmtree(office.directory)
     office.store("--checker", CHECKER)
+    unusable_rows(office)
     signing(office)
     accounts(office)
     uploads(office)

@@ -112,6 +112,8 @@ def columns(c: Office) -> None:
     check("soon" in c.send("Member number;Meter;Last day\n2;AT0002;soon\n", code=2), "no date")
     check("before the first" in c.state([(2, 2, 17, 12)], code=2), "reversed days")
     check("same days" in c.state([(2, 2, 0, 14), (3, 2, 14, 0)], code=2), "two tenants on a day")
+    check("same days" in c.send("Member number;Meter\n4;at 0002\n", code=2),
+          "also if the list lacks the other one")
     equal(c.state([(4, 4, 20, 0)], "--remove-missing", "--dry-run"), [],
           "a newcomer removes nobody")
     c.state([(2, 2, 0, 14)])
