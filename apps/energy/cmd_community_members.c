@@ -17,12 +17,16 @@
 #include "apps/energy/import/predecessor.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/price_options.h"
+#include "base/utf8.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "input/json_access.h"
 
+enum { REASON_BYTES_MAX = 100 };
+
 static const struct option OPTIONS[] = {
+    {"reason", "TEXT", "why billed months change; prices, taxes and keys record it", false},
     CHECKER_OPTION,
     OVERWRITE_OPTION,
     DIRECTORY_OPTION,
@@ -222,7 +226,7 @@ static err settle(struct list_command *c, struct settle_result *ret)
     return err_ok();
 }
 
-static err plan_changes(struct list_import *m, json_t *names)
+static err plan_changes(struct list_import *m, json_t *names, struct billed_months *billed)
 {
     const struct given *g = m->session->given;
     const struct predecessor_request old = {given_value(g, "balances-from"),
@@ -233,7 +237,7 @@ static err plan_changes(struct list_import *m, json_t *names)
     }
     struct meter_aliases aliases;
     const struct member_request request = {given_has(g, "remove-missing"),
-                                           given_all(g, "withdraw-key"), moved, &aliases};
+                                           given_all(g, "withdraw-key"), moved, &aliases, billed};
     err e = meter_aliases_read(m->law, NULL, &aliases);
     e = failed(e) ? e : member_changes_plan(m, &request, json_object_get(names, "changes"));
     use_recorded_names(m, &aliases, json_object_get(names, "meters"));
@@ -241,8 +245,14 @@ static err plan_changes(struct list_import *m, json_t *names)
     return e;
 }
 
+/* What the import means for the days that are recorded already. */
+struct effects {
+    struct billed_months billed;
+    struct settle_result settled;
+};
+
 static err import(const struct given *g, struct list_command *c, json_t *names,
-                  struct storing *storing, struct settle_result *settled)
+                  struct storing *storing, struct effects *effects)
 {
     struct list_import *m = &c->import;
     struct list_import_options options = list_import_options_of(g);
@@ -255,7 +265,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
         check_prices(m);
     }
     if (m->by_state) {
-        TRY(plan_changes(m, names));
+        TRY(plan_changes(m, names, &effects->billed));
     }
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -272,7 +282,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
     if (storing->wanted) {
         TRY(finish_storing(m->session, storing));
     }
-    return settle(c, settled);
+    return settle(c, &effects->settled);
 }
 
 static void print_counts(const struct list_import *m, bool check)
@@ -296,8 +306,7 @@ static void print_counts(const struct list_import *m, bool check)
 }
 
 static void report_members(const struct list_import *m, json_t *names,
-                           const struct storing *storing, const struct settle_result *settled,
-                           bool check)
+                           const struct storing *storing, const struct effects *effects, bool check)
 {
     if (storing->done && !m->session->given->json) {
         list_store_print(&storing->store);
@@ -307,17 +316,18 @@ static void report_members(const struct list_import *m, json_t *names,
     json_t *changes = json_object_get(names, "changes");
     if (!m->session->given->json) {
         member_changes_print(changes);
-        settle_print(settled);
-        billed_months_print(m->law, changes);
+        settle_print(&effects->settled);
+        billed_months_print(&effects->billed);
     }
     if (m->session->given->json) {
-        show_json_line(json_pack(
-            "{sI sI sI sI sO sO sO so sO so so*}", "members", (json_int_t)listed, "there",
-            (json_int_t)m->there, "admitted", (json_int_t)m->accepted, "rejected",
-            (json_int_t)m->rejected, "taken", m->taken, "people", json_object_get(names, "people"),
-            "meters", json_object_get(names, "meters"), "skipped_rows",
-            list_command_skipped_json(m), "changes", changes, "days", settle_json(settled),
-            "directory", storing->done ? list_store_json(&storing->store) : NULL));
+        show_json_line(json_pack("{sI sI sI sI sO sO sO so sO so so*}", "members",
+                                 (json_int_t)listed, "there", (json_int_t)m->there, "admitted",
+                                 (json_int_t)m->accepted, "rejected", (json_int_t)m->rejected,
+                                 "taken", m->taken, "people", json_object_get(names, "people"),
+                                 "meters", json_object_get(names, "meters"), "skipped_rows",
+                                 list_command_skipped_json(m), "changes", changes, "days",
+                                 settle_json(&effects->settled), "directory",
+                                 storing->done ? list_store_json(&storing->store) : NULL));
     } else {
         print_counts(m, check);
     }
@@ -325,6 +335,11 @@ static void report_members(const struct list_import *m, json_t *names,
 
 static int run(const struct given *g)
 {
+    const char *reason = given_value(g, "reason");
+    if (reason != NULL && (reason[0] == '\0' || strlen(reason) > REASON_BYTES_MAX ||
+                           !utf8_valid(bytes_text(reason)))) {
+        return complain(EXIT_USAGE, "--reason is a text of 1 to %d bytes", REASON_BYTES_MAX);
+    }
     struct list_command c;
     const int code = list_command_open(g, &c);
     if (code != EXIT_DONE) {
@@ -332,10 +347,10 @@ static int run(const struct given *g)
     }
     struct storing storing = {0};
     json_auto_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
-    struct settle_result settled = {0};
-    const err e = import(g, &c, names, &storing, &settled);
+    struct effects effects = {0};
+    const err e = import(g, &c, names, &storing, &effects);
     if (list_command_report(&c, e)) {
-        report_members(&c.import, names, &storing, &settled,
+        report_members(&c.import, names, &storing, &effects,
                        given_has(g, "out") || given_has(g, "dry-run"));
     }
     list_store_done(&storing.store);
@@ -359,7 +374,7 @@ const struct command COMMUNITY_IMPORT_MEMBERS = {
     "`Consumer price` is a meter's own energy price, from `Price since`. `Opening\n"
     "balance` is what a member owed on `Opening day`; credit is negative. Changes are\n"
     "shown with their old value, new value and first day. Members who are not in the\n"
-    "list stay as they are.\n\n"
+    "list stay as they are. A change that reaches a billed month needs --reason.\n\n"
     "`Share`, `Rank` and `Rounds` state the allocation key from `Key since`; other\n"
     "meters keep their parts. `Price since` also dates `Schedule` with `Markup`,\n"
     "`Lowest price` and `Highest price`. `Tax since` dates `VAT rate`, `Excise` and\n"

@@ -155,6 +155,7 @@ static const struct job JOBS[] = {
         {"dates", JOB_WORD, 0},
         {"decimal", JOB_WORD, 0},
         {"remove-missing", JOB_FLAG, 0},
+        {"reason", JOB_TEXT, 0},
         {"withdraw-key", JOB_WORD, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
         {"arg", JOB_TEXT, JOB_MANY},

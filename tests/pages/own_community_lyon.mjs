@@ -224,13 +224,14 @@ async function outdatedList(stage, page) {
   await page.press("community.tab.members");
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("ancienne.csv", LIST));
-  await row(page, /École.*25\s%.*50\s%.*rétroactif/);
-  await page.sees("community.past.billed", { periods: "octobre 2022" });
+  await page.sees("période déjà facturée : 2022-10");
   await expect(page.control("community.change.sign")).toHaveCount(0);
   await step(stage, page, "lyon-outdated-list");
-  await page.press("community.past.confirm");
+  await page.enter("community.past.reason", "Erreur de saisie");
+  await page.press("community.check_again");
+  await row(page, /École.*25\s%.*50\s%.*rétroactif/);
   await page.control("community.change.sign").waitFor();
-  stage.ok("a list that would undo the correction names the billed month, and needs a confirmation");
+  stage.ok("a list that would undo the correction names the billed month, and needs a reason");
 }
 
 async function earlierTax(stage, page) {

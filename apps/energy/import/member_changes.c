@@ -541,6 +541,27 @@ static err plan_on_trial(struct comparison *c, json_t *changes)
     return e;
 }
 
+/* A change of a member's own, such as her opening balance, counts as one of her first meter. */
+static err check_billed(struct comparison *c, const json_t *changes)
+{
+    struct map subjects = {0};
+    for (const struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
+        struct billed_subject *subject = arena_new(c->arena, 1, sizeof *subject);
+        *subject = (struct billed_subject){.owner = meter->owner,
+                                           .at = meter->at,
+                                           .is_recorded = meter->recorded,
+                                           .before = meter->before,
+                                           .after = meter->after};
+        (void)map_put(&subjects, bytes_text(meter->name), subject);
+        if (meter->recorded && map_get(&subjects, bytes_text(meter->owner)) == NULL) {
+            (void)map_put(&subjects, bytes_text(meter->owner), subject);
+        }
+    }
+    const err e = billed_months_check(c->import, changes, &subjects, c->request->billed);
+    map_done(&subjects);
+    return e;
+}
+
 static err plan_changes(struct comparison *c, json_t *changes)
 {
     struct list_import *m = c->import;
@@ -583,7 +604,8 @@ static err plan_changes(struct comparison *c, json_t *changes)
         }
         TRY(add_results(c, meter, changes));
     }
-    return plan_on_trial(c, changes);
+    TRY(plan_on_trial(c, changes));
+    return m->findings.fault_count > 0 ? err_ok() : check_billed(c, changes);
 }
 
 err member_changes_plan(struct list_import *m, const struct member_request *request,

@@ -5,6 +5,7 @@
 #define APPS_ENERGY_IMPORT_MEMBER_CHANGES_H
 
 #include "apps/common/lists/list_import.h"
+#include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/meter_aliases.h"
 
 struct member_request {
@@ -14,6 +15,7 @@ struct member_request {
     struct option_values withdrawn_keys; /* the first days of keys to take back */
     json_t *moved_balances;              /* see predecessor.h; may be NULL */
     struct meter_aliases *aliases;       /* the recorded ones; gets those of new meters */
+    struct billed_months *billed;        /* gets those that the changes reach */
 };
 
 /* Instead of member_list_compare: also appends events to the import, and to `changes` objects

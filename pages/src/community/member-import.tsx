@@ -110,7 +110,7 @@ async function planOf(of: Community, file: File, options: Options) {
     ? await compareWithStored(of, file, samePeople).catch(orElse(undefined))
     : undefined;
   const lost = await droppedBy(of, job.report ?? {}, checked);
-  const plan = { ...job, ...lost, hasNames, samePeople };
+  const plan = { ...job, ...lost, hasNames, samePeople, hasReason: !!options.reason };
   // The row of a successor would change her predecessor's meters, before the list is stored.
   const successors = checked?.findings.filter((one) => suggests([one], "same-person")) ?? [];
   if (successors.length > 0) return { ...plan, report: undefined, findings: successors };
@@ -124,9 +124,14 @@ type Plan = Awaited<ReturnType<typeof planOf>>;
 /** Party names are global: one that is in use elsewhere is admitted only once it is confirmed. */
 function questionsOf({ findings, report }: Found<Plan>): Question[] {
   const remove = { option: "remove-missing", ticked: "true", label: t("community.change.remove") };
+  const reason = {
+    option: "reason",
+    label: t("community.past.reason"),
+    hint: t("community.past.reason.hint"),
+  };
   const why = t("community.taken");
   return [
-    ...suggested(findings, ["dates", "decimal", { ...remove, isOffer: true }]),
+    ...suggested(findings, ["dates", "decimal", reason, { ...remove, isOffer: true }]),
     ...samePersonQuestions(findings),
     ...(report?.taken ?? []).map((name) => ({ ...questionAbout("same-person", name), why })),
   ];
@@ -182,7 +187,7 @@ function Preview({ of, file, job, signing, isDone }: Shown<Plan> & { of: Communi
       {admitted.length > 0 && <Admitted rows={admitted} events={events} />}
       <TermEvents events={events} />
       {events.length > 0 && (
-        <ConfirmPast of={of} changes={changes}>
+        <ConfirmPast of={of} changes={changes} hasReason={job.hasReason}>
           <Recording
             {...signing}
             label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}

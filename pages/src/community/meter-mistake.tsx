@@ -37,7 +37,9 @@ async function replace({ member, meter, number }: Props, right: string | undefin
   const edit = { contract: of.name, party, set: {}, was: {}, meters: rows.slice(-1) };
   if (rows.length > 0) await tryEdit(edit);
   const cancelled = { meter: number, price, ...cancelledDays(of) };
-  const { events, requests } = await importRows(of, party, [cancelled, ...rows], ["leave"]);
+  // The form's only purpose is to correct the past.
+  const correction = { further: ["leave"], reason: t("member.meter.correct") };
+  const { events, requests } = await importRows(of, party, [cancelled, ...rows], correction);
   for (const { action, args } of events.filter(({ action }) => action !== "settle_day")) {
     insist((args.owner ?? args.who) === party, `${action} ${args.meter}`);
   }

@@ -62,7 +62,7 @@ export async function importRows(
   of: Community,
   party: string,
   rows: Record<string, string>[],
-  further: string[] = [],
+  { further = [], reason }: { further?: string[]; reason?: string } = {},
 ) {
   if (!party.startsWith(memberPrefix(of))) throw new UserError(t("adding.no_number"));
   const number = party.slice(memberPrefix(of).length);
@@ -77,7 +77,8 @@ export async function importRows(
     as: visit(),
   };
   const files = filesOf("list", [new File([csv(lines)], "member.csv")]);
-  const { exit, findings, events, requests } = await runJob<unknown, Args>(job, { files });
+  const options: Record<string, string> = reason ? { reason } : {};
+  const { exit, findings, events, requests } = await runJob<unknown, Args>(job, { files, options });
   if (exit !== 0) {
     await loadMessages();
     // She has never seen the file, so its places and the notice about its row would not help.

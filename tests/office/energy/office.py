@@ -116,7 +116,7 @@ class Office:
     def import_members(self, text, options=()):
         (self.manager.home / "members.csv").write_text(text, "utf-8")
         self.manager.do("community", "import", "members", CONTRACT, "members.csv", *options,
-                        "--remove-missing")
+                        "--remove-missing", "--reason=Reported late")
         self.list_text = text
         names.learn(self.records.rows("listed_as"))
         self.has_adjusted = True  # opening balances

@@ -295,8 +295,25 @@ def own_days(c: Office) -> None:
               "her invoice has her days and her meter's number")
     check(b"20230114" in sent[".xml"] and b"20230131" not in sent[".xml"], "also as XML")
     check(re.search("AT0001.*?13.01.2023", written(1)[".html"].decode()), "each meter's days")
-    c.state([(2, 2, 0, 13)])
+    c.state([(2, 2, 0, 13)], "--reason=Typo")
     check(written(2) == sent, "the archived invoice keeps its days")
+
+
+def billed_month(c: Office) -> None:
+    """January is billed, with the rows of own_days. Member 2 has left on the 13th since."""
+    days, prices = "Member number;Meter;Since;Last day\n", "Member number;Meter;Price;Price since\n"
+    for who, field, text in [
+            (2, "days", f"{days}2;AT0002;;{date(14)}\n"),
+            (3, "days", f"{days}3;AT0002;2023-02-01;\n"),
+            (9, "price", f"{prices}9;AT0009;0.35;2023-01-01\n"),
+            (1, "opening_balance", "Member number;Meter;Opening balance;Opening day\n"
+                                   "1;AT0003;5;2023-01-01\n")]:
+        check(f"'{field}' of {c.party(who)} in 2023-01, which is billed" in c.send(text, code=2),
+              f"an old list or a stale date does not change the {field} of a billed month")
+        check(c.send(text, "--dry-run", "--reason=Typo"), "but a correction can")
+    for text in (f"{days}3;AT0002;{date(15)};2023-01-31\n", f"{prices}9;AT0009;0.35;2023-02-01\n",
+                 f"{days}40;AT0040;;2023-03-31\n"):
+        check(c.send(text, "--dry-run"), "a departure, a later price and a new row need no reason")
 
 
 def shown(changes: Any) -> list[tuple[str, Any, Any]]:
@@ -599,6 +616,7 @@ def main(bench: Any, _args: Any) -> None:
     check("a key has at most 300" in dale.send("Member number;Meter;Rank;Key since\n" + "".join(
         f"{n};AT{n:04};1;2023-01-01\n" for n in range(100, 401)), code=2), "a key's limit is named")
     own_days(dale)
+    billed_month(dale)
     follow_guide(hill)
     vale = Office(bench, "vale")
     keys(vale)
