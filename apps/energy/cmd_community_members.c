@@ -3,11 +3,11 @@
 
 #include <stdio.h>
 
-#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/lists/list_command.h"
+#include "apps/common/people/bank_details.h"
 #include "apps/common/people/contacts.h"
 #include "apps/energy/import/billed_months.h"
 #include "apps/energy/import/community.h"
@@ -49,7 +49,7 @@ static void check_accounts(struct list_import *m)
     struct people people;
     member_list_read_people(m, &people);
     if (people.count > 0) {
-        holders_check(&people, &m->findings);
+        bank_details_check(&people, &m->findings);
         contacts_check_numbers(&people, &m->findings);
     }
     people_done(&people);
@@ -66,7 +66,7 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
                            &m->findings)) {
         people_read(m->path, m->law->name, &people, &m->findings);
         people_bind_roles(&people, law_today(m->law));
-        holders_check(&people, &m->findings);
+        bank_details_check(&people, &m->findings);
         contacts_check_numbers(&people, &m->findings);
     } else {
         check_accounts(m);

@@ -33,7 +33,7 @@ async function handOver(stage, page, month) {
   await sign(page);
   await page.go(`#/people/add/${CONTRACT}/${CONTRACT}.m127`);
   await add(page, "c28", `${month}-20`);
-  await page.sees(/has the meter c28/);
+  await page.sees(/have the same meter on the same days/);
   await add(page, "c28", `${month}-21`);
   await page.press("confirm");
   await page.sees("adding.admitted");

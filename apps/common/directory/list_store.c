@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/former_values.h"
 #include "apps/common/directory/list_adoption.h"
@@ -12,6 +11,7 @@
 #include "apps/common/directory/needed_people.h"
 #include "apps/common/directory/pruned_people.h"
 #include "apps/common/directory/returning_owner.h"
+#include "apps/common/people/bank_details.h"
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
@@ -160,25 +160,6 @@ static void check_not_cut_off(struct list_store *s, const struct people *before)
                    "the file seems to be cut off in this row; save it again, or, if it is "
                    "complete, end it with a line break");
     }
-}
-
-static err check_needed(struct list_store *s, const struct people *before)
-{
-    if (s->request.remove_missing) {
-        return err_ok();
-    }
-    struct people dropped;
-    people_init(&dropped);
-    for (const struct person *was = before->list; was < before->list + before->count; was++) {
-        const struct person *is = people_find(&s->people, was->cells[PEOPLE_PARTY]);
-        if (is == NULL ||
-            (is->cells[PEOPLE_NAME][0] == '\0' && was->cells[PEOPLE_NAME][0] != '\0')) {
-            people_add(&dropped, was);
-        }
-    }
-    const err e = needed_people_check(s->request.law, s->request.owner, &dropped, &s->findings);
-    people_done(&dropped);
-    return e;
 }
 
 static bool is_most(size_t part, size_t whole)
@@ -434,10 +415,13 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
         return err_ok();
     }
     if (s->signs) {
-        holders_check(&s->people, &s->findings);
+        bank_details_check(&s->people, &s->findings);
     }
     check_successors(s, before);
-    TRY(check_needed(s, before));
+    if (!s->request.remove_missing) {
+        TRY(needed_people_compare(s->request.law, s->request.owner, before, &s->people,
+                                  &s->findings));
+    }
     if (s->findings.fault_count > 0) {
         return err_ok();
     }

@@ -64,3 +64,25 @@ err needed_people_check(struct law *law, const char *owner, const struct people 
     meter_needs_done(&needs);
     return e;
 }
+
+static bool has_name(const struct person *p)
+{
+    return p->cells[PEOPLE_NAME][0] != '\0';
+}
+
+err needed_people_compare(struct law *law, const char *owner, const struct people *before,
+                          const struct people *after, struct findings *f)
+{
+    struct people dropped;
+    people_init(&dropped);
+    for (size_t i = 0; i < before->count; i++) {
+        const struct person *was = &before->list[i];
+        const struct person *is = people_find(after, was->cells[PEOPLE_PARTY]);
+        if (is == NULL || (has_name(was) && !has_name(is))) {
+            people_add(&dropped, was);
+        }
+    }
+    const err e = needed_people_check(law, owner, &dropped, f);
+    people_done(&dropped);
+    return e;
+}

@@ -11,4 +11,8 @@
 err needed_people_check(struct law *law, const char *owner, const struct people *dropped,
                         struct findings *f) ERR_MUST_USE;
 
+/* The same for those whose row or name `after` lacks. */
+err needed_people_compare(struct law *law, const char *owner, const struct people *before,
+                          const struct people *after, struct findings *f) ERR_MUST_USE;
+
 #endif

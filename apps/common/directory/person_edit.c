@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/people/bank_details.h"
 #include "apps/formats/table/meter_number.h"
 #include "base/require.h"
 #include "cli/common/current_level.h"
@@ -194,7 +194,7 @@ static void check_mandate_is_free(struct person_edit *e)
     stored_list_parse(&e->list.stored, e->list.stored.path, &all, &of_file);
     for (const struct person *other = all.list; other < all.list + all.count; other++) {
         if (strcmp(other->cells[PEOPLE_PARTY], e->party) != 0) {
-            holders_check_pair(&e->next, other, &e->findings);
+            bank_details_check_pair(&e->next, other, &e->findings);
         }
     }
     findings_done(&of_file);
@@ -206,7 +206,7 @@ static void check_row(struct person_edit *e)
 {
     const struct person *before = row_before(e);
     const char *mandate = e->next.cells[PEOPLE_MANDATE];
-    holders_check_account(&e->next, &e->findings);
+    bank_details_check_one(&e->next, &e->findings);
     if (e->list.stored.has_file && is_filled(mandate) &&
         (before == NULL || strcmp(before->cells[PEOPLE_MANDATE], mandate) != 0)) {
         check_mandate_is_free(e);

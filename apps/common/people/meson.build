@@ -1,4 +1,5 @@
 office_sources += files(
+  'bank_details.c',
   'contacts.c',
   'counterparties.c',
   'name_words.c',

@@ -14,17 +14,7 @@ struct holders {
 /* See issuer_list_load. The caller frees *ret either way. */
 int holders_load(const struct issuer_list_request *request, struct holders *ret);
 
-/* Reports what holders_load would refuse in her row, and a mandate that is dated years ahead. */
-void holders_check_account(const struct person *person, struct findings *f);
-
-/* Reports that `person` has the mandate reference of the other's account. */
-void holders_check_pair(const struct person *person, const struct person *other,
-                        struct findings *f);
-
-/* Both checks, for a whole list. */
-void holders_check(const struct people *people, struct findings *f);
-
-/* One person's account; holders_check reports what is invalid. */
+/* One person's account; bank_details_check reports what is invalid. */
 struct sepa_holder holders_account(const struct person *person);
 
 /* Banks verify the payee's name, so the user must know if a file loses part of it or of the

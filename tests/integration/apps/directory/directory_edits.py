@@ -56,7 +56,7 @@ def rows(content: bytes) -> list[dict[str, str]]:
 def unregistered(office: Office) -> None:
     edit(office, "home", "--new", name="First One")
     equal(office.names(OWN)["names"], {"home": "First One"}, "an edit can begin a list")
-    office.store("--overwrite")
+    office.store("--overwrite", "--same-person=home")
     before = office.files()
     edit(office, "home", "--dry-run", city="Millau")
     equal(office.files(), before, "a dry run stores nothing")
