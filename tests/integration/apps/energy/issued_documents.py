@@ -358,6 +358,7 @@ def closed_account(c: Office) -> None:
     c.edit("Huber 4", "Lechner")
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
           "a paid invoice is reissued as paid, although a later one is open")
+    c.edit()  # her name first, since a row that changes both may be a successor's
     c.edit(debit.iban, play_bank.iban("FR", 44))
     [failed] = c.lines("bank", "list-waiting", c.contract)[0]["rejections"]
     equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
