@@ -17,16 +17,13 @@
 #include "apps/energy/import/predecessor.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/price_options.h"
-#include "base/utf8.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
 #include "input/json_access.h"
 
-enum { REASON_BYTES_MAX = 100 };
-
 static const struct option OPTIONS[] = {
-    {"reason", "TEXT", "why billed months change; prices, taxes and keys record it", false},
+    {"reason", "TEXT", "why billed months change; the ledger does not record it", false},
     CHECKER_OPTION,
     OVERWRITE_OPTION,
     DIRECTORY_OPTION,
@@ -336,9 +333,8 @@ static void report_members(const struct list_import *m, json_t *names,
 static int run(const struct given *g)
 {
     const char *reason = given_value(g, "reason");
-    if (reason != NULL && (reason[0] == '\0' || strlen(reason) > REASON_BYTES_MAX ||
-                           !utf8_valid(bytes_text(reason)))) {
-        return complain(EXIT_USAGE, "--reason is a text of 1 to %d bytes", REASON_BYTES_MAX);
+    if (reason != NULL && reason[0] == '\0') {
+        return complain(EXIT_USAGE, "--reason needs a text");
     }
     struct list_command c;
     const int code = list_command_open(g, &c);

@@ -168,7 +168,7 @@ err billed_months_check(struct list_import *m, const json_t *changes, const stru
         TRY(read_billed_days(m, &billed));
     }
     struct people people = {0};
-    const bool refuses = billed.count > 0 && !member_list_has_reason(m);
+    const bool refuses = billed.count > 0 && !given_has(m->session->given, "reason");
     if (refuses) {
         member_list_read_people(m, &people);
     }

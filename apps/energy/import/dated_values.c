@@ -140,8 +140,7 @@ static err send_value(const struct comparison *c, const struct dated_meter *mete
 {
     struct member_event event = {.at = meter->at,
                                  .args = json_pack("{ss so ss}", "meter", meter->meter, "since",
-                                                   day_to_json(day), "reason",
-                                                   member_list_reason(c->trial->import)),
+                                                   day_to_json(day), "reason", MEMBER_LIST_REASON),
                                  .quiet = course->may_skip && day < c->coming_month};
     bool sent = false;
     err e = c->kind->make_event(meter, day, value, &event);

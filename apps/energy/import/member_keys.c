@@ -318,7 +318,7 @@ static err send_event(struct keying *k, struct member_event event, int32_t day)
 {
     bool accepted = false;
     json_object_set_new(event.args, "since", day_to_json(day));
-    json_set_text(event.args, "reason", member_list_reason(k->import));
+    json_set_text(event.args, "reason", MEMBER_LIST_REASON);
     if (day < k->first_changed) {
         k->first_changed = day;
     }

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include "apps/energy/import/intake.h"
-#include "apps/energy/invoice/journal.h"
 #include "apps/energy/meter/take.h"
 #include "apps/formats/list/schema.h"
 #include "apps/formats/table/decimal.h"
@@ -354,17 +353,6 @@ int64_t member_list_count(struct list_import *m, const struct import_row *row, c
         return 0;
     }
     return json_integer_value(cell);
-}
-
-bool member_list_has_reason(const struct list_import *m)
-{
-    return given_has(m->session->given, "reason");
-}
-
-const char *member_list_reason(const struct list_import *m)
-{
-    return member_list_has_reason(m) ? given_value(m->session->given, "reason")
-                                     : MEMBER_LIST_REASON;
 }
 
 err member_list_first_day(struct list_import *m, int32_t *ret)

@@ -45,11 +45,6 @@ const char *member_list_percentage_text(struct list_import *m, int64_t millionth
 /* The whole number in a row's further column; 0 if there is none, or after an error. */
 int64_t member_list_count(struct list_import *m, const struct import_row *row, const char *column);
 
-bool member_list_has_reason(const struct list_import *m);
-
-/* For the events that record one: that of --reason, or else MEMBER_LIST_REASON. */
-const char *member_list_reason(const struct list_import *m);
-
 /* The first day of the contract's first version. DENIED, TIMEOUT. */
 err member_list_first_day(struct list_import *m, int32_t *ret) ERR_MUST_USE;
 

@@ -138,7 +138,7 @@ static err derive_correction(struct list_import *m, const struct import_row *row
     return list_import_derive(m, row->at, "correct_price",
                               json_pack("{sO ss sO ss}", "meter",
                                         json_object_get(row->args, "meter"), "since", since,
-                                        "price", price, "reason", member_list_reason(m)));
+                                        "price", price, "reason", MEMBER_LIST_REASON));
 }
 
 /* Typed arguments are canonical, so they compare prices in any notation. An unchanged price is not

@@ -127,7 +127,6 @@ function questionsOf({ findings, report }: Found<Plan>): Question[] {
   const reason = {
     option: "reason",
     label: t("community.past.reason"),
-    hint: t("community.past.reason.hint"),
   };
   const why = t("community.taken");
   return [
