@@ -29,6 +29,7 @@ static const struct option OPTIONS[] = {
     {"print", NULL, "print the parsed readings as CSV; needs no contract, node or profile", false},
     {"without", "MEMBER", "confirm that the files have no readings for this member", true},
     {"leave-out", "METER", "ignore this meter or column", true},
+    {"reason", "TEXT", "why readings of a billed month change; it is printed, not recorded", false},
     {"arg", "NAME=VALUE", "additional argument of the contract's event", true},
     METER_OPTIONS,
     {"column", "FIELD=HEADING",
@@ -343,6 +344,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
         return err_ok();
     }
     TRY(plan_points(p, im->meter));
+    TRY(billed_readings_open(p, &im->billed));
     im->mirror = state_cache_new(im->session, im->law->programs[0]);
     TRY(operator_shares_choose(im));
     if (im->by_operator && !only_checks(g)) {
@@ -358,6 +360,8 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
         if (p->fault_count == faults) { /* every event has its unit */
             TRY(import_recall(im, party_of(im)));
             undivided_keep_rest(im);
+            import_note_billed_days(im);
+            billed_readings_check(&im->billed, given_value(g, "reason"));
         }
         if (!g->json) {
             show_table(im);
@@ -500,7 +504,8 @@ const struct command IMPORT_READINGS = {
     "each member and month. Nothing is submitted while a member is in neither the\n"
     "files nor the ledger. The event and its arguments are derived from the contract.\n\n"
     "Settled readings are skipped; changed values are shown and submitted as\n"
-    "corrections. To resume after an interruption, run the same command again.\n\n"
+    "corrections. Files that would change a billed month need --reason.\n"
+    "To resume after an interruption, run the same command again.\n\n"
     "A community is recorded a day at a time, and the import ends by settling its\n"
     "days. The report still counts quarter-hours.",
     OPTIONS,

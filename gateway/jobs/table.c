@@ -145,6 +145,7 @@ static const struct job JOBS[] = {
         {"consumption", JOB_WORD, 0},
         {"plausible", JOB_FLAG, 0},
         {"without", JOB_TEXT, JOB_MANY},
+        {"reason", JOB_TEXT, 0},
         {"leave-out", JOB_TEXT, JOB_MANY},
         {"column", JOB_TEXT, JOB_MANY},
     }},

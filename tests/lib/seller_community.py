@@ -155,12 +155,15 @@ class Seller(Community):
               f"{sum(want.values()) / 100:.2f} EUR as calculated for each party")
 
     def correct(self):
-        """Member 1 used nothing around noon on 15 November."""
+        """Member 1 used nothing around noon on 15 November. Returns the earlier readings."""
         changed = {t: row for t, row in self.readings.items()
                    if "11-15 09" < f"{local_time(t):%m-%d %H}" < "11-15 15"}
+        superseded = {t: dict(row) for t, row in changed.items()}
         for row in changed.values():
             row["c01"] = row["c02"] = [0, 0]
-        check(json.loads(self.load(changed).stdout)["corrected"] > 0, "part of a day is corrected")
+        check(json.loads(self.load(changed, "--reason=Corrected").stdout)["corrected"] > 0,
+              "part of a day is corrected")
+        return superseded
 
 
 def documents(bills):

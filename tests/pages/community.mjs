@@ -309,9 +309,11 @@ async function correct(stage, page, manager, data) {
   await page.press(page.getByLabel(page.t("community.ask.leave-out", { name: "c999" })));
   await expect(page.field("community.ask.unit")).toHaveCount(0);
   await page.press("community.check_again");
+  await page.enter("community.ask.reason", "Relevé rectifié");
+  await page.press("community.check_again");
   await page.control("community.record.corrections").waitFor();
   const [, ...said] = /c02 +([\d.]+) -> ([\d.]+) kWh/.exec(
-    await stage.run(...command(file, PAGE, "--dry-run")),
+    await stage.run(...command(file, PAGE, "--dry-run", "--reason=Corrected")),
   );
   const shown = await cellsOf(page, "community.differ.table");
   assert.deepEqual(shown.map(([, who, ...kwh]) => [who, ...kwh.map(digits)]), [["c02", ...said.map(digits)]]);
@@ -422,6 +424,8 @@ async function questions(stage, page, data) {
       await page.choose(`community.ask.${option}`, value);
       asked.add(option);
     }
+    const reason = page.field("community.ask.reason");
+    if (await reason.count()) await reason.fill("Relevé rectifié");
     for (const box of await page.getByRole("checkbox").all()) await box.check();
     await page.press("community.check_again");
   });

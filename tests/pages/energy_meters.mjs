@@ -67,6 +67,8 @@ async function readings(stage, page, month) {
   const rows = ["00", "15"].map((minute) => `${month}-10T11:${minute}:00Z,${RIGHT},100`);
   await page.go(`#/community/${CONTRACT}/import`);
   await page.upload("community.files", stage.scratch("maelle.csv", ["start,meter,consumption (Wh)", ...rows].join("\n")));
+  await page.enter("community.ask.reason", "A new member's meter");
+  await page.press("community.check_again");
   await page.getByRole("button", { name: /^Confirm the (readings|corrections)/ }).waitFor();
   await expect(page.getByRole("checkbox")).toHaveCount(0);
   await expect(page.getByText(page.t("community.points.if"))).toHaveCount(0);

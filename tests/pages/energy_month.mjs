@@ -61,6 +61,8 @@ async function correct(stage, page) {
   const text = ["start,meter,consumption (Wh),production (Wh)", ...rows];
   await page.press("community.tab.import");
   await page.upload("community.files", stage.scratch("corrected.csv", text.join("\n")));
+  await page.enter("community.ask.reason", "Corrected delivery");
+  await page.press("community.check_again");
   const sign = page.control("community.record.corrections");
   await page.sees("Léa Martin (c01)");
   await sign.waitFor();

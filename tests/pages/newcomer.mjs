@@ -194,6 +194,8 @@ async function importReadings(stage, page, contract, party) {
   const { day, file } = lastHour(stage);
   await page.go(`#/community/${contract}/import`);
   await page.upload("community.files", file);
+  await page.enter("community.ask.reason", "A new member's meter");
+  await page.press("community.check_again");
   await page.press("community.record.corrections");
   await page.sees("community.recorded");
   const ledger = await stage.ledger(stage.story.roles.manager.party);

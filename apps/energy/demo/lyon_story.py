@@ -132,7 +132,8 @@ class Operation:
         self.enedis.lower(sites.prm(sites.BAKERY), day.day, wh=36)
         self.enedis.allocate(self.out / "keys")
         folder = self.out / "enedis-corrected"
-        self.import_files(self.enedis.write_readings(folder) + self.enedis.write_shares(folder))
+        self.import_files(self.enedis.write_readings(folder) + self.enedis.write_shares(folder),
+                          "--reason=Corrected by Enedis")
         notes = self.issue()
         self.story.step(f"Enedis corrects {day}, when the bakery was closed: {len(notes)} credit "
                         "notes, such as")

@@ -303,6 +303,47 @@ static err note_changes(struct import *im, const struct slot_event *e)
     return err_ok();
 }
 
+/* Compares the merged values, so that a reading which is cancelled counts too. */
+static err find_other_energy(struct import *im, const struct slot_event *e,
+                             const struct import_compared *c, struct unit *unit)
+{
+    for (size_t i = 0; i < im->plan->inlet_count; i++) {
+        const struct plan_inlet *inlet = &im->plan->inlets[i];
+        const struct settled_reading *list = NULL;
+        size_t count = 0;
+        size_t at = 0;
+        if (inlet->intake != e->intake) {
+            continue;
+        }
+        if (c->settled) {
+            TRY(read_settled(im, inlet, e, &list, &count));
+        }
+        for (const struct slot_value *v = c->values; v < c->values + c->count; v++) {
+            if (v->inlet != inlet) {
+                continue;
+            }
+            while (at < count && strcmp(list[at].party, v->party) < 0) {
+                at++;
+            }
+            const bool is_there = at < count && strcmp(list[at].party, v->party) == 0;
+            if (v->mwh != (is_there ? list[at].mwh : 0)) {
+                billed_readings_add_meter(&im->billed, v->party);
+                unit->changes_bill = true;
+            }
+        }
+    }
+    return err_ok();
+}
+
+void import_note_billed_days(struct import *im)
+{
+    for (const struct unit *unit = im->units; unit < im->units + im->unit_count; unit++) {
+        if (unit->changes_bill && (unit->state == UNIT_NEW || unit->state == UNIT_CORRECT)) {
+            billed_readings_add_day(&im->billed, plan_day(im->plan, unit->start_s));
+        }
+    }
+}
+
 /* ---- a slot that is new ---- */
 
 /* Members whose readings the contract wants in every slot, but which this one lacks. False: there
@@ -438,6 +479,9 @@ static err judge_event(struct judging *j, const struct slot_event *e)
         TRY(judge_change(j, e, &c, &unit));
     }
     const bool is_sent = unit.state == UNIT_NEW || unit.state == UNIT_CORRECT;
+    if (is_sent && e->day >= j->floor && billed_readings_covers(&im->billed, e->day)) {
+        TRY(find_other_energy(im, e, &c, &unit));
+    }
     if (is_sent || typed.program == law_today(im->law)) {
         import_note_signers(im, &typed);
     }

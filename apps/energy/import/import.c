@@ -572,6 +572,7 @@ void import_done(struct import *im)
     state_cache_free(im->mirror);
     list_import_done(&im->days);
     allocation_done(&im->allocation);
+    billed_readings_done(&im->billed);
     summary_done(&im->summary);
     signers_done(&im->signers);
     unsigned_done(&im->unsent);

@@ -21,6 +21,7 @@
 
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/allocation.h"
+#include "apps/energy/import/billed_readings.h"
 #include "apps/energy/import/by_day.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/import/settled.h"
@@ -55,6 +56,7 @@ struct unit {
     uint8_t intake;     /* CORRECT: of the plan */
     bool in_curves;     /* sent with its whole day; true for all units of a day, or none */
     bool had_curves;    /* in_curves: the first pass found some for its day */
+    bool changes_bill;  /* its month is billed, and it has another energy than the ledger */
 };
 
 struct import_reason {
@@ -96,6 +98,7 @@ struct import {
     struct unsigned_requests unsent;
     struct summary summary;
     struct allocation allocation;
+    struct billed_readings billed;
     bool by_operator;        /* see operator_shares.h; there are no units then */
     struct list_import days; /* its events */
     struct unit *units;      /* owned */
@@ -135,6 +138,9 @@ err import_judge(struct import *im) ERR_MUST_USE;
 /* Finds out whether settled slots whose amounts the contract does not keep came from these very
  * files: then their requests have an answer. party: who signed them. */
 err import_recall(struct import *im, const char *party) ERR_MUST_USE;
+
+/* Adds the days of the units that are left to be sent to im->billed. */
+void import_note_billed_days(struct import *im);
 
 /* Sends what is new, what corrects, and what was refused before but would not be now. DENIED: a
  * request was refused; TIMEOUT: no answer for the client's deadline. With unsigned_as, requests

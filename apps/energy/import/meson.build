@@ -1,6 +1,7 @@
 energy_app_sources += files(
   'allocation.c',
   'billed_months.c',
+  'billed_readings.c',
   'by_day.c',
   'classify.c',
   'community.c',

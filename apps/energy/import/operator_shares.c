@@ -282,6 +282,30 @@ static json_t *lists_json(const struct merger *m, const struct curve *c)
                      "substitutes", marks);
 }
 
+/* A gap that becomes zero, or a substitute that is confirmed, changes no amount. */
+static bool changes_amount(const struct curve *c)
+{
+    for (size_t i = 0; i < CURVE_SLOTS_MAX; i++) {
+        const struct curve_slot new = c->meter.slots[i];
+        const struct curve_slot old =
+            c->recorded == NULL ? (struct curve_slot){NONE, NONE} : c->recorded->slots[i];
+        if ((old.energy > 0 || new.energy > 0) &&
+            (old.energy != new.energy || old.local != new.local)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_billed(const struct merger *m, const struct curve *c)
+{
+    struct billed_readings *billed = &m->im->billed;
+    if (billed_readings_covers(billed, m->day) && changes_amount(c)) {
+        billed_readings_add_meter(billed, c->meter.name);
+        billed_readings_add_day(billed, m->day);
+    }
+}
+
 static err add_events(struct merger *m, const struct direction *side)
 {
     struct import_counts *counts = &m->im->counts;
@@ -292,6 +316,7 @@ static err add_events(struct merger *m, const struct direction *side)
             const struct curve *c = &side->curves[i];
             if (must_send(m, c)) {
                 json_array_append_new(list, is_priced(m) ? lists_json(m, c) : sums_json(m, c));
+                note_billed(m, c);
             }
             recorded = recorded || (c->is_allocated && !recorded_meter_equal(c->recorded, NULL));
         }

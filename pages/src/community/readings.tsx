@@ -11,6 +11,7 @@ import {
   type Options,
   questionAbout,
   questionOf,
+  suggested,
 } from "../jobs/questions";
 import { type Found, JobScreen, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
@@ -150,6 +151,7 @@ function Check(props: {
     const shares = { ...questionAbout("shares", "operator"), isOffer: true };
     return [
       ...(isFaulty(job) ? meterFileQuestions(job.findings, job.report?.missing) : []),
+      ...suggested(job.findings, ["reason"]),
       ...(hasOwnShares ? [shares] : []),
     ];
   }

@@ -77,6 +77,7 @@ class Readings:
         files = self.write_files(slots, only or self.listed())
         (self.role.home / "members.csv").write_text(office.list_text, "utf-8")
         command = ["community", "import", "readings", CONTRACT, *files, *OPTIONS, *options]
+        command.append("--reason=The grid operator's latest files")
         if any(model.holds(row, day) and row.number not in readings
                for row in office.world.holdings() for (day, _), readings in slots.items()):
             for report in self.role.lines(*command, "--dry-run", codes=(0, 1, 2)):

@@ -119,7 +119,7 @@ def allocation(town):
             f"{days[0]} 23:45;1;0.333;2;0.667;0;1\n"
             f"{days[1]} 00:00;1;{first};2;{second};{surplus};1\n"))
         done = town.run("community", "import", "readings", MILL, path,
-                        "--json", *more, profile=town.grid, **how)
+                        "--json", "--reason=Late days", *more, profile=town.grid, **how)
         return json.loads(done.stdout).get("allocation"), done.stderr
 
     check(run(0.333, "", 0, "--dry-run")[0]["agrees"], "rounding and blanks are no difference")

@@ -27,6 +27,14 @@ def codes(bill):
     return {notice["code"] for notice in bill["notices"]}
 
 
+def refuses_old_file(c, superseded):
+    said = c.load(superseded, code=2).stderr
+    check("would change what is billed for 2022-11" in said and f"{c.party(1)}." in said
+          and "--reason" in said, "a superseded file does not undo the correction")
+    equal(json.loads(c.load({t: c.readings[t] for t in superseded}).stdout)["requests"], 0,
+          "the corrected file needs no reason again")
+
+
 def by_quarter(bench, readings):
     c = Seller(bench, "hill", readings, monthly_fee=150, surplus_price=5)
     c.set_up("ledger")
@@ -44,7 +52,7 @@ def by_quarter(bench, readings):
                  if d["payable_cents"] > 0 and party.startswith(c.contract)),
           [(o["who"], Decimal(o["amount"][:-4]) * 100) for o in c.debits["orders"]],
           "each direct debit is announced on one document")
-    c.correct()
+    refuses_old_file(c, c.correct())
     check("close the period again" in c.run("invoice", "write", c.contract, "2022-Q4").stderr,
           "the manager is told to close it again")
     check("corrected" in codes(c.bills("2022-11")[c.party(1)]), "the quarter is out of date")
@@ -164,14 +172,17 @@ def mistakes(c):
         wrong = {t: row | {"c03": value} for t, row in c.readings.items()}
         check(cause in c.load(wrong, code=2).stderr, f"readings are refused: {cause}")
     c.submit("leave", who=c.party(4), last_day="2022-11-30")
-    c.load(c.readings)
+    check("billed for 2022-12" in c.load(c.readings, code=2).stderr,
+          "cancelling the operator's billed shares needs a reason")
+    c.load(c.readings, "--reason=Left in November")
     c.close("2022-12")
     equal(c.bills("2022-12")[c.party(4)]["bought_gross_cents"], 0,
           "a departure that is entered late cancels the invoice")
 
 
 def switch_to_operator(c):
-    c.load(c.readings, "--shares=operator")
+    c.load(c.readings, "--shares=operator", code=2)
+    c.load(c.readings, "--shares=operator", "--reason=Final shares")
     c.load(c.readings, "--shares=ledger", code=2)
     c.by_operator = True
     c.close("2022-Q4")
