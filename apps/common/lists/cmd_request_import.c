@@ -30,24 +30,17 @@ static bool has_several_records(const struct import_row *row)
     return false;
 }
 
-/* Without a label, a corrected list cannot be told from the next period's. */
-static void warn_of_groups(const struct list_import *m)
+static void note_rejected_parts(const struct list_import *m)
 {
+    if (!m->options.split || m->rejected == 0) {
+        return;
+    }
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (row->rejected || !has_several_records(row) || (row->there && m->rejected == 0)) {
-            continue;
-        }
-        if (m->options.batch == NULL) {
-            report_warning(
-                "%s:%llu: this row and others form one event. Without --batch LABEL, a later "
-                "import sends them all again if one is changed, added or deleted",
-                m->path, (unsigned long long)row->at.line);
-        }
-        if (m->options.split && m->rejected > 0) {
+        if (!row->rejected && has_several_records(row)) {
             report_note("only some parts are rejected. Correct their rows in place: to "
                         "add, delete or move a row changes the other parts too");
+            return;
         }
-        return;
     }
 }
 
@@ -104,7 +97,7 @@ static void report_list(const struct list_import *m, bool check)
             m->rejected > 0 ? rejected_lines(m) : NULL));
         return;
     }
-    warn_of_groups(m);
+    note_rejected_parts(m);
     show_plain_output();
     for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
         SCOPED_FREE char *args = json_dumps(m->rows[i].args, 0);
@@ -142,8 +135,8 @@ const struct command REQUEST_IMPORT = {
     "are its items, grouped by the other arguments.\n\n"
     "All values are checked first (exit code 2), then events are submitted in order.\n"
     "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
-    "are skipped and listed. Give each list its own --batch: equal rows then count\n"
-    "again, and a corrected file under the same label is refused (exit code 2).\n"
+    "are skipped and listed. A corrected version of a recorded list is refused (exit\n"
+    "code 2). Give each period's list its own --batch: its rows then count again.\n"
     "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
     "guessing.\n\n"
     "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"

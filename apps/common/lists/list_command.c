@@ -75,11 +75,6 @@ static void print_skipped(const struct list_import *m)
             "record every row of the file a second time: use it only for a file with just "
             "those rows that are new payments, or that restore an earlier value");
     }
-    if (m->there > 0 && m->there < m->row_count && !m->by_state && m->options.batch == NULL) {
-        report_warning("a row that was changed since its import is a new event, and "
-                       "does not undo the first. With --batch LABEL on every import, a "
-                       "corrected file is refused");
-    }
 }
 
 bool list_command_report(struct list_command *c, err e)

@@ -1,4 +1,5 @@
-/* Recognizes a corrected version of a list that is recorded under the same label.
+/* Recognizes a corrected version of a list that is recorded under the same label. Lists without a
+ * label share the empty one.
  *
  * A changed row has a new request ID, so the ledger would count it beside its earlier version. The
  * requests of a label are found among the contract's records: each one's ID follows from the label
@@ -261,9 +262,9 @@ static void refuse(struct list_import *m, const json_t *lacking)
     }
     SCOPED_FREE char *text = lacking != NULL ? json_dumps(lacking, 0) : NULL;
     find_fault(&m->findings, &row->at, session_text(text),
-               "another version of this list is recorded under the same label, and both would "
-               "count. Correct a recorded row with the contract's own correction. Rows that were "
-               "missing, and a different list, need a new --batch label");
+               "another version of this list is recorded, and both would count. Correct a "
+               "recorded row with the contract's own correction. Rows that were missing, and "
+               "another period's list, need a new --batch label");
 }
 
 static void compare(struct comparison *c)
@@ -289,7 +290,7 @@ static void compare(struct comparison *c)
 
 err list_import_refuse_corrected(struct list_import *m)
 {
-    if (m->options.batch == NULL || m->options.batch[0] == '\0' || m->there == m->row_count) {
+    if (m->there == m->row_count) {
         return err_ok();
     }
     struct comparison c = {.import = m, .program = m->rows[0].typed.program};

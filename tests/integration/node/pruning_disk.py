@@ -44,7 +44,7 @@ class Town:
         rows = [f"{i};{os.urandom(ROW_BYTES).hex()}\n" for i in range(count)]
         (self.folder / "files.csv").write_text("no;content\n" + "".join(rows))
         self.bench.run("request", "import", FILES, str(self.folder / "files.csv"), "--event=keep",
-                       "--as", OFFICE)
+                       "--as", OFFICE, f"--batch={count} files")
 
     def history(self, name):
         return self.bench.json("history", "show", "--node", name)

@@ -274,7 +274,8 @@ class Office:
         if rows:
             (self.manager.home / "late.csv").write_text(
                 "\n".join(["who;day;kind;amount;vat_rate;reason", *rows]))
-            self.manager.do("request", "import", CONTRACT, "late.csv", "--event=adjust")
+            self.manager.do("request", "import", CONTRACT, "late.csv", "--event=adjust",
+                            f"--batch={self.today}")
             self.has_adjusted = True
 
     def print_bills(self, period):

@@ -327,7 +327,7 @@ class Nodes(Ledger):
 
     def submit_list(self, signers, event, rows):
         words = ["request", "import", CONTRACT, self.write("csv", rows),
-                 "--event", event, "--as", self.party(signers[0])]
+                 "--event", event, "--as", self.party(signers[0]), f"--batch=list {self.files}"]
         if len(signers) == 1:
             self.store_payers(signers[0])
             self.role(signers[0]).do(*words)

@@ -9,7 +9,7 @@ from harness import check, equal
 from template_files import new, write
 
 OFFICE = "pmo.roquefort"
-CORRECTED = "another version of this list is recorded under the same label"
+CORRECTED = "another version of this list is recorded, and both would count"
 CLUB = f'''rules 1
 contract club version 1 effective 2026-01-01
 "A club"
@@ -118,18 +118,19 @@ def repetitions(bench):
 
 def skipped_rows(bench):
     donate = importer(bench, "club", "donate")
-    donate("month;amount\nJanuary;120\nJanuary;80\n")
-    february = "month;amount\nFebruary;85\nFebruary;120\n"
-    [row] = donate(february)["skipped_rows"]
-    check(row["line"] == 3, "the row that equals last month's is named")
-    said = bench.run("request", "import", "club", write(bench, "list.csv", february),
-                     "--event=donate", profile=bench.role(OFFICE)).stderr
+    donate("amount\n120\n", "--batch=June")
+    longer = "amount\n85\n120\n"
+    [row] = donate(longer, "--batch=June")["skipped_rows"]
+    check(row["line"] == 3, "the row that is recorded is named")
+    said = bench.run("request", "import", "club", write(bench, "list.csv", longer),
+                     "--event=donate", "--batch=June", profile=bench.role(OFFICE)).stderr
     check(f'list.csv:3: skipped, recorded on {row["recorded"]}: {{"amount": "120 EUR"}}' in said
           and "list.csv:2: skipped" in said and "--batch" in said, "with its time and the remedy")
     fund = importer(bench, "club", "fund")
     reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
     check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
-    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run")["stderr"]
+    said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run",
+                  "--batch=July")["stderr"]
     for notice in ("taken for a title", "repeats the header", "has no heading", "are read as EUR"):
         check(notice in said, f"a notice says: {notice}")
 
@@ -179,9 +180,13 @@ def corrected_files(bench):
     enrol = under("voters", "enrol", "id;who")
     equal([counts(enrol(rows)) for rows in ("v;ann", "v;ann v;bob")], [(1, 0, 0)] * 2,
           "a list that only sets rows can grow")
-    said = bench.run("request", "import", "club", write(bench, "list.csv", "amount\n120\n81\n"),
-                     "--event=donate", profile=bench.role(OFFICE)).stderr
-    check("does not undo the first" in said, "without a label, there is a warning")
+    unlabelled = importer(bench, "club", "gift")
+    wages = "who;text;amount\nlea;wage;900\nomar;wage;{}\n"
+    unlabelled(wages.format(850))
+    check(CORRECTED in unlabelled(wages.format(805), code=2)["stderr"],
+          "a list without a label is compared like any other")
+    equal(counts(unlabelled(wages.format(805), "--batch=March")), (2, 0, 0),
+          "the next period's list has a label")
 
 
 def workbooks(bench):
@@ -207,8 +212,8 @@ def workbooks(bench):
             ("Don en k€", '0 "€"', "List", None)):
         save([[heading], [2500]], number_format, sheet)
         done = bench.run("request", "import", "club", path, "--event=donate", "--dry-run",
-                         f"--column=amount={heading}", code=0 if expected else 2,
-                         profile=bench.role(OFFICE))
+                         "--batch=workbook", f"--column=amount={heading}",
+                         code=0 if expected else 2, profile=bench.role(OFFICE))
         check(f'"{expected}"' in done.stdout if expected else not done.stdout,
               f"2500 under '{heading}' as {number_format} is {expected or 'refused'}")
     check("[More]: this sheet is skipped" in done.stderr, "a second sheet is named")
@@ -242,8 +247,7 @@ def lists_of_transfers(bench):
     first, again = (bench.run("request", "import", "transfer.lists", wages, "--event", "pay_all",
                               "--batch", "2027-01", "--split", profile=bench.role(OFFICE))
                     for _ in range(2))
-    check("1 accepted" in first.stdout and "one event" not in first.stderr,
-          "a list with a label needs no warning")
+    check("1 accepted" in first.stdout, "the rows are one event")
     check("1 already recorded" in again.stdout, "the same file pays nobody again")
     pay = importer(bench, "transfer.lists", "pay_all")
     for rows in "mill,lea,12.50\nmill,ines,7.52", "mill,ines,7.25", "mill,ines,7.25\nmill,lea,12.5":
@@ -257,7 +261,6 @@ def lists_of_transfers(bench):
     large = write(bench, "large.csv", f"debtor,creditor,amount\n{rows}")
     done = bench.run("request", "import", "transfer.lists", large, "--event", "pay_all", "--split",
                      code=1, profile=bench.role(OFFICE))
-    check("Without --batch LABEL" in done.stderr, "a list without a label comes with a warning")
     check("1 accepted, 1 rejected" in done.stdout and "rows in place" in done.stderr,
           "it says how to correct a file of which a part was booked")
     check('args.items[0]: {"debtor": "mill", "creditor": "p0"' in done.stderr,

@@ -48,7 +48,7 @@ class Office:
         path = self.folder / f"{name}.csv"
         path.write_text("name,no\n" + "".join(f"{name},{no}\n" for no in numbers))
         return ["request", "import", CONTRACT, str(path), "--event=append", "--as", OFFICE,
-                *options]
+                f"--batch={name}", *options]
 
     def last(self, name):
         return int(self.bench.lines("row", "list", CONTRACT, f"queue[{name}]")[0]["row"]["last"])
