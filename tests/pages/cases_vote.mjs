@@ -33,6 +33,8 @@ export async function putMotion(stage, clerk, keeper) {
   await keeper.choose("vote:arg.who", "Sociétaire");
   await step(stage, keeper, "vote-columns");
   await keeper.press("community.mapping.confirm");
+  await keeper.getByLabel(keeper.t("cases.job.leave_out", { name: "Rue" })).check();
+  await keeper.press("community.check_again");
   await keeper.sees("cases.job.rows", { count: 2 });
   await step(stage, keeper, "vote-import");
   await keeper.press("confirm");

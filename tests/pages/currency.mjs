@@ -300,6 +300,8 @@ async function newcomer(stage, page) {
   await page.press("local:event.admit_list");
   await page.upload("arg.list", stage.scratch("liste.csv", "who;name;kind\ngalet.m17;Mamie Rey;private\n"));
   await page.press("forms.check");
+  await page.getByLabel(page.t("cases.job.leave_out", { name: "name" })).check();
+  await page.press("community.check_again");
   await page.press("confirm");
   await page.sees("community.recorded", { count: 1, all: 1 });
   await page.press("directory.sign");

@@ -225,6 +225,8 @@ err list_import_read(struct law *law, const struct list_import_options *options,
     struct search s = {.program = law->programs[0],
                        .options = {.columns = options->columns.items,
                                    .constants = options->constants.items,
+                                   .left_out = options->left_out.items,
+                                   .reads_all = !members,
                                    .notation = notation,
                                    .member_dates = options->member_dates,
                                    .split = options->split}};

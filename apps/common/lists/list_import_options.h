@@ -13,6 +13,7 @@ struct list_import_options {
     struct option_values signers;     /* none: the party that the contract names */
     struct option_values columns;     /* NAME=HEADING */
     struct option_values constants;   /* NAME=VALUE, for every event */
+    struct option_values left_out;    /* headings of columns that are not to be read */
     struct option_values same_people; /* confirmed party names, or "*" */
     bool split;                       /* rows that exceed a list argument make several events */
     bool member_dates;                /* see struct list_options */

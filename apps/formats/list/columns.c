@@ -1,6 +1,8 @@
 #include "apps/formats/list/columns.h"
 
 #include "apps/formats/list/overlooked.h"
+#include "base/mem.h"
+#include "base/scoped.h"
 
 /* The value of "NAME=VALUE", or NULL for another name. */
 static const char *pair_value(const char *pair, struct bytes name)
@@ -404,6 +406,41 @@ static void check_overlooked(const struct list *l, const struct list_mapping *m,
     }
 }
 
+/* A heading may have commas itself, so it is sought between any two. */
+static bool names_heading(const char *option, struct bytes heading)
+{
+    for (const char *at = option; at != NULL; at = strchr(at, ',')) {
+        at += *at == ',';
+        if (bytes_has_prefix(bytes_text(at), heading) &&
+            (at[heading.size] == '\0' || at[heading.size] == ',')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only the office knows whether a column such as "exempt" changes what its rows mean. */
+static void check_left_out(const struct list *l, const struct list_options *options,
+                           uint32_t column)
+{
+    const struct bytes heading = list_text(&l->header, column);
+    for (const char *const *option = options->left_out; option != NULL && *option != NULL;
+         option++) {
+        if (names_heading(*option, heading)) {
+            return;
+        }
+    }
+    if (list_has_values(l, column)) {
+        SCOPED_FREE char *text = mem_new(heading.size + 1, 1);
+        memcpy(text, heading.data, heading.size);
+        find_fault(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
+                   "the column '%s' is not read. If it changes nothing, name it with --leave-out; "
+                   "otherwise give it to an argument with --column, or apply it to the rows first",
+                   text);
+        findings_suggest(l->findings, "leave-out", text);
+    }
+}
+
 void list_mapping_report(const struct list *l, const struct list_options *options,
                          const struct list_mapping *m)
 {
@@ -426,7 +463,12 @@ void list_mapping_report(const struct list *l, const struct list_options *option
         report_unread_amounts(l, m);
     }
     for (uint32_t i = 0; i < l->header.count; i++) {
-        if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
+        if (is_mapped(m, i) || has_units(m, i) || list_text(&l->header, i).size == 0) {
+            continue;
+        }
+        if (options->reads_all) {
+            check_left_out(l, options, i);
+        } else {
             check_overlooked(l, m, i);
             find_note(l->findings, NULL, list_text(&l->header, i),
                       "these columns are not sent to the ledger");

@@ -12,6 +12,9 @@ enum { LIST_FIELDS_MAX = 256 }; /* an event's arguments and the fields of one re
 struct list_options {
     const char *const *columns;   /* "ARGUMENT=HEADING"; NULL-terminated, or NULL */
     const char *const *constants; /* "ARGUMENT=VALUE"; likewise */
+    /* Headings of columns that are not to be read, singly or joined by commas; likewise. */
+    const char *const *left_out;
+    bool reads_all; /* any other column with values is an error, unless it is read */
     struct list_notation notation;
     /* Also read the columns of a member list: `last_day`, `price_since`, `consumer_price`,
      * `opening_balance`, `opening_day` and MEMBER_TERM_COLUMNS. */

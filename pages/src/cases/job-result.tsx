@@ -9,6 +9,7 @@ import { type Found, JobScreen, SaveFiles, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
 import type { Order } from "../shell/desk";
+import { suggestedValues } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
@@ -86,7 +87,8 @@ function listLayout({ scope, action }: ActionProps): Layout {
   const fields = ({ columns }: Mapping) =>
     Object.fromEntries(Object.keys(columns).map((name) => [name, labelOf(where, name)]));
   const kind = `list ${where.event} ${actionName(action)}`;
-  return { kind, contract, fields, missing: t("cases.columns.missing"), isByHeading: true };
+  const missing = t("cases.columns.missing");
+  return { kind, contract, fields, missing, isByHeading: true, lasting: ["leave-out"] };
 }
 
 /** The command knows a field's name, but not its label. Returns the option that adds those. */
@@ -122,13 +124,21 @@ function takenQuestions({ report }: Found<Result>): Question[] {
   return [{ option: "same-person", ticked: "*", label: t("cases.same_people"), why }];
 }
 
+function unreadColumns({ findings }: Found<Result>): Question[] {
+  return suggestedValues(findings, "leave-out").map((name) => ({
+    option: "leave-out",
+    ticked: name,
+    label: t("cases.job.leave_out", { name }),
+  }));
+}
+
 function questionsOf({ action }: Props, job: Found<Result>): Question[] {
   const { exit, findings, report } = job;
   const isMeterFile = exit !== 0 && action.job !== LIST_IMPORT;
   return [
     ...(isMeterFile
       ? meterFileQuestions(findings, report?.missing)
-      : suggested(findings, ["dates", "decimal"])),
+      : [...suggested(findings, ["dates", "decimal"]), ...unreadColumns(job)]),
     ...takenQuestions(job),
   ];
 }

@@ -81,6 +81,13 @@ def tax_roll(bench):
     roll = "Roll, 2026\nID;Payer;Owner;Value (€)\nA1;Ann;A. Roy;250.000\nA2;bob;B. Roy;1.200,50\n"
     check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
     options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
+    said = assess(roll, *options, code=2)["stderr"]
+    check("the column 'Owner' is not read" in said and "--leave-out" in said,
+          "a column that nobody reads stops the import")
+    options += ("--leave-out=Street,Owner",)
+    check("'befreit' is not read" in assess(
+        "ID;Payer;Value (€);befreit;Notes\nA1;Ann;9;ja;\n", *options, code=2)["stderr"],
+        "whatever it is called")
     check("store it first" in assess(roll, *options, code=2)["stderr"], "a roll needs a list")
     bench.run("directory", "store", "town.tax", write(bench, "people.csv", "party\nann\nbob\n"),
               profile=bench.role(OFFICE))
@@ -100,7 +107,7 @@ def repetitions(bench):
     donate = importer(bench, "club", "donate")
     check("list.csv:3" in donate("amount\n5\nfive\n", code=2)["stderr"], "a bad value stops all")
     equal(counts(donate("amount\n5\n5\n7\n")), (3, 0, 0), "equal rows are separate events")
-    edited = "Betrag;Notiz\n7,00 €;a\n1;b\n5;c\n5;d\n"
+    edited = "Betrag;Notiz\n7,00 €;\n1;\n5;\n5;\n"
     donate(edited, "--out", f"{bench.folder}/requests")
     request = json.loads(Path(bench.folder, "requests").read_text("utf-8"))
     check(request["events"][0]["args"] == {"amount": "1.00 EUR"}, "--out has the new row")
@@ -130,7 +137,7 @@ def skipped_rows(bench):
     reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
     check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
     said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run",
-                  "--batch=July")["stderr"]
+                  "--batch=July", "--leave-out=note")["stderr"]
     for notice in ("taken for a title", "repeats the header", "has no heading", "are read as EUR"):
         check(notice in said, f"a notice says: {notice}")
 
