@@ -23,10 +23,12 @@ err list_command_send(struct list_command *c)
     if (!m->by_state) {
         TRY(list_import_find_recorded(m));
         TRY(list_import_refuse_corrected(m));
+        if (m->findings.fault_count == 0) {
+            list_import_report_replaced(m);
+        }
         if (m->findings.fault_count > 0) {
             return err_ok();
         }
-        list_import_report_replaced(m);
     }
     if (m->admits) {
         TRY(list_import_check_names(m));

@@ -138,7 +138,8 @@ err list_import_simulate(struct list_import *m) ERR_MUST_USE;
 err list_import_effects(struct list_import *m, struct import_row *rows, size_t count,
                         json_t *ret) ERR_MUST_USE;
 
-/* Reports the rows that overwrite or repeat an earlier one. After list_import_find_recorded. */
+/* Adds a fault for each row that overwrites another, and names those that repeat one. After
+ * list_import_find_recorded. */
 void list_import_report_replaced(struct list_import *m);
 
 /* Submits the new rows in order, or writes them to the file of --unsigned. */

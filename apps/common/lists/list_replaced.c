@@ -59,10 +59,13 @@ static void report(struct list_import *m, struct import_row *kept,
                    const struct import_row *replaced, const char *table)
 {
     kept->replaces = true;
-    find_warning(
+    if (kept->there && replaced->there) {
+        return; /* nothing of them is sent, and new rows must not wait for them */
+    }
+    find_fault(
         &m->findings, &kept->at, bytes_of(NULL, 0),
-        "line %llu replaces line %llu, as both write the same row of the table %s; if both "
-        "should count, merge them or make them differ, for example in their text",
+        "line %llu replaces line %llu, as both write the same row of the table %s; remove "
+        "one, or if both should count, merge them or make them differ, for example in their text",
         (unsigned long long)kept->at.line, (unsigned long long)replaced->at.line, table);
 }
 
@@ -72,9 +75,11 @@ static err check_row(struct list_import *m, struct map *writers, struct import_r
 {
     if (row->repeats && changes_nothing(effects)) {
         row->replaces = true;
-        find_warning(&m->findings, &row->at, bytes_of(NULL, 0),
-                     "this row equals an earlier one and changes nothing; if both should count, "
-                     "merge them or make them differ, for example in their text");
+        if (!row->there) {
+            find_fault(&m->findings, &row->at, bytes_of(NULL, 0),
+                       "this row equals an earlier one and changes nothing; remove it, or if both "
+                       "should count, merge them or make them differ, for example in their text");
+        }
         return err_ok();
     }
     json_auto_t *keys = written_keys(effects);
@@ -119,8 +124,7 @@ static err find_replaced(struct list_import *m)
 
 void list_import_report_replaced(struct list_import *m)
 {
-    const bool wanted = m->there < m->row_count || m->options.check;
-    if (m->row_count < 2 || !wanted) {
+    if (m->row_count < 2 || m->there == m->row_count) {
         return;
     }
     if (failed(find_replaced(m))) {

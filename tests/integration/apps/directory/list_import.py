@@ -145,16 +145,18 @@ def skipped_rows(bench):
 def replaced_rows(bench):
     charge = importer(bench, "club", "charge")
     rows = "who;text;amount\nclub.m1;Key;4\nclub.m1;Repair;30\nclub.m1;Repair;12\nclub.m1;Key;4\n"
-    for options in (["--dry-run"], [], ["--dry-run"]):
-        said = charge(rows, *options)["stderr"]
+    for options in (["--dry-run"], []):
+        said = charge(rows, *options, code=2)["stderr"]
         check("line 4 replaces line 3" in said and "changes nothing" in said
-              and said.partition('{"findings"')[0].count("replaces") == 1
-              and "separate" not in said, "replaced rows are named")
-    check("line 6 replaces line 2" in charge(rows + "club.m1;Key;9\n")["stderr"],
+              and said.partition('{"error"')[0].count("replaces") == 1
+              and "separate" not in said, "replaced rows are refused")
+    rows = "who;text;amount\nclub.m1;Key;4\nclub.m1;Repair;42\n"
+    equal(counts(charge(rows)), (2, 0, 0), "and nothing of that file was recorded")
+    check("line 4 replaces line 2" in charge(rows + "club.m1;Key;9\n", code=2)["stderr"],
           "also one that was recorded before")
     said = importer(bench, "club", "pledge")("amount\n5\n5\n7\n")["stderr"]
     check("replace" not in said and "separate event" in said, "rows that add up are not")
-    check("club.m1" in charge("who;text;amount\n1;Key;4\n", code=1)["stderr"],
+    check("club.m1" in charge("who;text;amount\n1;Key;4\n", "--batch=numbers", code=1)["stderr"],
           "a member number gets a hint")
 
 
