@@ -253,9 +253,9 @@ static err take_named(struct speaking *k, struct errtext *reterr)
         rules_arg_typed(p, k->event->name, name, bytes_text(value), &k->args);
     }
     buf_put_text(&k->args, "}");
-    law_warn_thousands(
-        &(struct law_event){.program = p, .action = k->event->name, .json = buf_bytes(&k->args)},
-        NULL, 0);
+    const struct law_event event = {
+        .program = p, .action = k->event->name, .json = buf_bytes(&k->args)};
+    TRY(law_refuse_thousands(&event, reterr));
     buf_init_in(&checked, k->arena, ARGS_BYTES_MAX);
     return rules_args_advised(p, k->event->name, buf_bytes(&k->args), &checked, reterr);
 }

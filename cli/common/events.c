@@ -41,7 +41,7 @@ static err find_law(struct events *u, struct bytes name, struct law **ret)
 static err add_event(struct events *u, struct law *law, struct law_event *e)
 {
     TRY(state_cache_type_event(law, e, &u->arena));
-    law_warn_thousands(e, given_value(u->s->given, "events"), u->line);
+    TRY(law_refuse_thousands(e, &u->s->why));
     if (u->count == u->capacity) {
         u->capacity = u->capacity == 0 ? 64 : 2 * u->capacity;
         u->list = mem_resize(u->list, u->capacity, sizeof *u->list);

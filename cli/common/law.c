@@ -8,6 +8,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/measures.h"
@@ -245,22 +246,15 @@ bool law_text_tested(struct law_file *file, struct bytes text, const char *path)
     return file->program != NULL && law_charges_right(file) && law_own_tests_run(file, NULL, NULL);
 }
 
-void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line)
+err law_refuse_thousands(const struct law_event *e, struct errtext *reterr)
 {
-    struct buf lines;
-    char where[ERR_TEXT_MAX] = "";
-    if (file != NULL) {
-        snprintf(where, sizeof where, "%s:%llu: ", file, (unsigned long long)line);
-    }
-    buf_init(&lines, RULES_JSON_BYTES_MAX);
+    SCOPED(buf) lines = buf_empty(RULES_JSON_BYTES_MAX);
     rules_args_thousands(e->program, e->action, e->json, &lines);
-    for (size_t from = 0, i = 0; i < lines.size; i++) {
-        if (lines.data[i] == '\n') {
-            report_warning("%s%.*s", where, (int)(i - from), (const char *)lines.data + from);
-            from = i + 1;
-        }
+    const uint8_t *end = lines.size == 0 ? NULL : memchr(lines.data, '\n', lines.size);
+    if (end == NULL) {
+        return err_ok();
     }
-    buf_done(&lines);
+    return err_fail(reterr, ERR_INVALID, "%.*s", (int)(end - lines.data), (const char *)lines.data);
 }
 
 /* The current version of the delivered template that a text was made from, or NULL. */

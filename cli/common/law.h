@@ -84,9 +84,9 @@ bool law_find_released(const char *path, const char *release, char ret[PATH_MAX]
 /* Prints a compile error with its source line on standard error. */
 void law_print_diag(struct rules_diag *diag, const char *path);
 
-/* Warns on standard error about each amount such as "1.250 EUR" in e->json, which is read as 1.25
- * but may be meant as 1250. Needs e->program and e->action. file is NULL for the command line. */
-void law_warn_thousands(const struct law_event *e, const char *file, uint64_t line);
+/* Fails with INVALID if e->json has an amount such as "1.250 EUR", which would be read as 1.25 but
+ * may be meant as 1250. Needs e->program and e->action. */
+err law_refuse_thousands(const struct law_event *e, struct errtext *reterr) ERR_MUST_USE;
 
 /* The JSON text of `--arg NAME=VALUE` for that action: by the declared type, a bool, an int or a
  * list is JSON and everything else is a text. */

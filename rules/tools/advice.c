@@ -420,7 +420,8 @@ static void note_thousands(const struct refused *r, struct bytes name, struct bu
         !is_valid(r, r->typed) || is_valid(r, arena_printf(r->arena, "0.001%s", point + 4))) {
         return;
     }
-    buf_printf(out, "%.*s: '%s' is read as %.*s%s; write thousands without a separator\n",
+    buf_printf(out,
+               "%.*s: '%s' may mean thousands; write those without a separator, or else %.*s%s\n",
                BYTES_ARG(name), r->typed, (int)(point + 3 - r->typed), r->typed, point + 4);
 }
 

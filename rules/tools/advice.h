@@ -17,7 +17,7 @@ struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes
                                struct bytes json, const char *why);
 
 /* Appends a line for each amount with exactly three decimals whose measure has fewer in that unit:
- * much of Europe writes a thousand as "1.000 EUR". The line says how the amount is read. */
+ * much of Europe writes a thousand as "1.000 EUR". The line says how to write it. */
 void rules_args_thousands(const struct rules_program *program, struct bytes event,
                           struct bytes json, struct buf *out);
 

@@ -103,9 +103,9 @@ static err type_row(struct list_import *m, struct import_row *row)
         row->typed.action = m->event;
     }
     row->typed.json = session_text(json);
-    const err e = state_cache_type_event(m->law, &row->typed, &scratch);
-    if (!failed(e) && m->path != NULL) {
-        law_warn_thousands(&row->typed, m->path, row->at.line);
+    err e = state_cache_type_event(m->law, &row->typed, &scratch);
+    if (!failed(e) && m->path != NULL && !row->derived) {
+        e = law_refuse_thousands(&row->typed, &m->session->why);
     }
     if (!failed(e) && !row->derived) {
         m->facts = row->typed.facts; /* the version in force on its legal date names the signers */

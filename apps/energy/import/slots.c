@@ -159,9 +159,9 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
         return err_fail(&p->session->why, ERR_INVALID, "--arg %s", cause.text);
     }
     TRY(e);
-    law_warn_thousands(
-        &(struct law_event){.program = p->law->programs[0], .action = in->event, .json = json},
-        NULL, 0);
+    const struct law_event event = {
+        .program = p->law->programs[0], .action = in->event, .json = json};
+    TRY(law_refuse_thousands(&event, &p->session->why));
     json_auto_t *given = json_loadb((const char *)json.data, json.size, 0, NULL);
     const char *text = "";
     json_object_foreach(given, name, value)

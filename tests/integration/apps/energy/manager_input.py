@@ -222,18 +222,18 @@ def legal_dates(town):
 
 
 def thousands(town):
-    def said(command, *args):
+    def said(command, *args, code=2):
         return town.run(*command.split(), "hill.club", "east", "--as", OFFICE, "--arg",
-                        "who=club.b", *[f"--arg={a}" for a in args]).stderr
+                        "who=club.b", *[f"--arg={a}" for a in args], code=code).stderr
 
-    check("read as 2.50 EUR" in said("submit", "fee=2.500 EUR"), "three decimals get a warning")
-    check("read as 3.00 EUR" in said("submit --dry-run", "fee=1 EUR",
+    check("or else 2.50 EUR" in said("submit", "fee=2.500 EUR"), "three decimals are refused")
+    check("or else 3.00 EUR" in said("submit --dry-run", "fee=1 EUR",
                                      'parts=[{"fee":"3.000 EUR"}]'),
           "also within a list")
-    equal(said("submit", "fee=2.50 EUR", "energy=2.500 kWh"), "", "not for a finer measure")
+    equal(said("submit", "fee=2.50 EUR", "energy=2.500 kWh", code=0), "", "not for a finer measure")
     events = town.write("e.jsonl", '\n{"args":{"who":"club.b","fee":"4.100 EUR"}}\n')
-    done = town.run("submit", "hill.club", "east", "--as", OFFICE, "--events", events)
-    check(f"warning: {events}:2: " in done.stderr, "a file's line is named")
+    done = town.run("submit", "hill.club", "east", "--as", OFFICE, "--events", events, code=2)
+    check(f"{events}:2: " in done.stderr and "thousands" in done.stderr, "a file's line is named")
     done = town.admit("hill.club", "who;fee\nclub.c;1.200\n", "--event", "east", code=2)
     check("list.csv:2: '1.200'" in done.stderr and "--decimal" in done.stderr,
           "a list's is refused")
