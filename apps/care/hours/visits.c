@@ -224,8 +224,9 @@ static void read_times(const struct reader *r, const struct row *row, int32_t en
                    "expected a start and an end such as 09:30 or 2027-02-15 09:30");
         return;
     }
-    list_note_short_year(r->list, row, cell_of(r, row, HOURS_START),
-                         r->notations[HOURS_START].dates);
+    if (!list_check_short_year(r->list, row, cell_of(r, row, HOURS_START))) {
+        return;
+    }
     if (!start.date && v->day == NO_DAY) {
         return;
     }

@@ -8,6 +8,7 @@
 #include "apps/common/people/row_copy.h"
 #include "apps/formats/list/members.h"
 #include "apps/formats/list/values.h"
+#include "apps/formats/table/stored_text.h"
 #include "base/mem.h"
 #include "rules/host/lookup.h"
 
@@ -58,6 +59,7 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
 };
 
 struct reading {
+    bool is_stored;
     struct people *people;
     struct findings *findings;
     const char *contract;
@@ -152,7 +154,9 @@ static const char *cell_text(struct reading *r, const struct row *row, enum peop
     }
     if (c == PEOPLE_SIGNED && text.size > 0 &&
         list_date(&r->list, &row->cells[r->columns[c]], r->dates, day)) {
-        list_note_short_year(&r->list, row, &row->cells[r->columns[c]], r->dates);
+        if (!r->is_stored) { /* releases up to 0.6 took the last number for the year */
+            (void)list_check_short_year(&r->list, row, &row->cells[r->columns[c]]);
+        }
         text = bytes_text(day);
     }
     if (text.size == 0) {
@@ -272,6 +276,7 @@ static void take_rows(struct reading *r)
 static void read_file(struct reading *r, const char *path)
 {
     people_init(r->people);
+    r->is_stored = stored_text_is_at(path, r->contract);
     const bool readable = list_read_people(path, r->contract, r->findings, &r->list);
     if (readable && list_find_header(&r->list, score_header, r)) {
         take_rows(r);

@@ -121,7 +121,9 @@ bool date_text_read(const struct list *l, const struct row *row, const struct ce
         findings_suggest(l->findings, "dates", NULL);
         return false;
     }
-    list_note_short_year(l, row, cell, order);
+    if (!list_check_short_year(l, row, cell)) {
+        return false;
+    }
     if (!date_or_month_parse(list_date(l, cell, order, day) ? bytes_text(day) : cell->text,
                              ret_first_last)) {
         find_fault(l->findings, LIST_AT(l, row), cell->text,

@@ -149,18 +149,15 @@ static bool may_begin_with_short_year(struct bytes text)
     return memcmp(text.data, text.data + size - 2, 2) != 0;
 }
 
-void list_note_short_year(const struct list *l, const struct row *row, const struct cell *cell,
-                          enum meter_dates order)
+bool list_check_short_year(const struct list *l, const struct row *row, const struct cell *cell)
 {
-    char day[CIVIL_DATE_TEXT_MAX];
-    char detail[2 * CIVIL_DATE_TEXT_MAX];
-    if (may_begin_with_short_year(cell->text) && list_date(l, cell, order, day)) {
-        (void)snprintf(detail, sizeof detail, "%.8s = %.10s", (const char *)cell->text.data, day);
-        find_warning(
-            l->findings, LIST_AT(l, row), bytes_text(detail),
-            "the last two digits are read as the year; if that is wrong, write the year in "
-            "full, as in 2026-07-31");
+    if (may_begin_with_short_year(cell->text)) {
+        find_fault(l->findings, LIST_AT(l, row), cell->text,
+                   "the year may be the first or the last number; write it in full, as in "
+                   "2026-07-31");
+        return false;
     }
+    return true;
 }
 
 static void report_rounded(const struct list *l, const struct row *row, struct bytes id)
@@ -376,8 +373,7 @@ static bool check_year(const struct list *l, const struct row *row, const struct
                    "this year is before 1000; write it in full, as in 2026-07-31");
         return false;
     }
-    list_note_short_year(l, row, cell, order);
-    return true;
+    return list_check_short_year(l, row, cell);
 }
 
 static json_t *date_value(const struct list *l, const struct row *row, const struct cell *cell,

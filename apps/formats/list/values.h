@@ -29,9 +29,9 @@ void list_notation_infer(const struct list *l, uint32_t column, bool day_first,
 bool list_date(const struct list *l, const struct cell *cell, enum meter_dates order,
                char ret[CIVIL_DATE_TEXT_MAX]);
 
-/* Names the day that a cell such as 26-12-15 is read as. list_value does so itself. */
-void list_note_short_year(const struct list *l, const struct row *row, const struct cell *cell,
-                          enum meter_dates order);
+/* Reports a date such as 26-12-15, whose year may come first or last. list_value does so itself.
+ * False after an error. */
+bool list_check_short_year(const struct list *l, const struct row *row, const struct cell *cell);
 
 /* A new reference. NULL if the cell is empty, or after an error, which is reported at `row`. */
 json_t *list_value(const struct list *l, const struct row *row, const struct cell *cell,

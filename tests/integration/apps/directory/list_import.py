@@ -91,6 +91,8 @@ def tax_roll(bench):
     check("store it first" in assess(roll, *options, code=2)["stderr"], "a roll needs a list")
     bench.run("directory", "store", "town.tax", write(bench, "people.csv", "party\nann\nbob\n"),
               profile=bench.role(OFFICE))
+    check("write it in full" in assess(roll, *options, "--arg=base_day=26-02-01", code=2)["stderr"],
+          "a year is not guessed")
     preview = assess(roll, *options, "--dry-run", code=1)
     check([row["args"]["base"] for row in preview["preview"]] == ["250000 EUR", "1200.5 EUR"]
           and "list.csv:3: clause 2: no rate" in preview["stderr"], "a preview predicts rejections")

@@ -165,15 +165,14 @@ static void harmless_times_and_trackers_prices_are_read(void **state)
     }
 }
 
-static void assumptions_are_named(void **state)
+static void years_are_not_guessed(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
-        {"Client;Date;Hours\n7;26-12-15;2\n", "7 2015-12-26 120|", [NOTICE] = "2015-12-26"},
-        {"Client;Start;End\n7;26-12-15 9:00;26-12-15 10:00\n",
-         "7 2015-12-26 60|", [NOTICE] = "2015-12-26"},
+        {"Client;Date;Hours\n7;26-12-15;2\n", "the first or the last number"},
+        {"Client;Start;End\n7;26-12-15 9:00;26-12-15 10:00\n", "the first or the last number"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
-        check(CASES[i], false);
+        check(CASES[i], true);
     }
 }
 
@@ -247,7 +246,7 @@ int main(void)
         cmocka_unit_test(times_give_the_elapsed_minutes),
         cmocka_unit_test(time_trackers_are_read),
         cmocka_unit_test(harmless_times_and_trackers_prices_are_read),
-        cmocka_unit_test(assumptions_are_named),
+        cmocka_unit_test(years_are_not_guessed),
         cmocka_unit_test(columns_that_may_change_the_hours_are_errors),
         cmocka_unit_test(doubts_are_errors),
     };
