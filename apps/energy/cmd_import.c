@@ -46,7 +46,8 @@ static const struct option OPTIONS[] = {
      "bill the shares that the ledger computes, or the grid operator's\n"
      "allocation; default: the contract's setting",
      false},
-    {"ignore-allocation", NULL, "do not compare the grid operator's allocation", false},
+    {"ignore-allocation", NULL, "bill the ledger's shares even if the grid operator's differ",
+     false},
     {"event", "NAME",
      "event to submit; this and the next five options default to what the\n"
      "contract declares. `metering` records a community by the quarter-hour",
@@ -440,8 +441,7 @@ static int import_all(struct import *im, struct meter_given *given, struct mappi
     if (!good) {
         return im->plan->rejected && !im->plan->untyped ? EXIT_REFUSED : EXIT_USAGE;
     }
-    const bool disagrees = given_has(g, "dry-run") && im->allocation.differing > 0;
-    return taken && !disagrees ? EXIT_DONE : EXIT_REFUSED;
+    return taken ? EXIT_DONE : EXIT_REFUSED;
 }
 
 static int run_import(struct mapping_file *mapping)

@@ -140,6 +140,7 @@ static const struct job JOBS[] = {
         {"zone", JOB_TEXT, 0},
         {"meter-id", JOB_TEXT, 0},
         {"shares", JOB_WORD, 0},
+        {"ignore-allocation", JOB_FLAG, 0},
         {"allocation-files", JOB_TEXT, JOB_MANY}, /* only compared with the uploads' names */
         {"rest-files", JOB_TEXT, JOB_MANY},
         {"consumption", JOB_WORD, 0},

@@ -210,7 +210,7 @@ def operator_after_key(bench):
     c.tell("set_key", since=day, parts=HALVES, reason="agreed")
     check(c.load(readings, "--dry-run", shares=steady(day, by_key))["allocation"]["agrees"],
           "the operator's shares are compared with the day's key")
-    report = c.load(readings, "--dry-run", shares=steady(day, theirs), code=1)
+    report = c.load(readings, "--dry-run", shares=steady(day, theirs), code=2)
     equal([one["member"] for one in report["allocation"]["members"]],
           ["roof.a", "roof.b", "school", "shop"], "differences are reported in both directions")
     c.sign(c.unsigned(readings))

@@ -110,7 +110,8 @@ class Seller(Community):
             for t, row in readings.items() for m, v in row.items()))
         return self.run("community", "import", "readings", self.contract, path,
                         *COLUMNS, *more, "--points", self.list, "--as", self.manager, "--unit=Wh",
-                        "--json", "--stamped=start", "--plausible", code=code)
+                        "--json", "--stamped=start", "--plausible", "--ignore-allocation",
+                        code=code)
 
     def close(self, period, *more, code=0):
         return self.lines("community", "close", self.contract, period, *more, *self.excuses(),

@@ -129,8 +129,12 @@ void allocation_finish(struct allocation *a, struct plan *p)
                   a->hidden_days, p->law->name);
     }
     if (a->differing > 0) {
-        plan_warning(p, "the grid operator's allocation differs from the contract's; check the "
-                        "members and their first days, or bill its figures with --shares operator");
+        struct message *fault =
+            plan_fault(p, "the grid operator's allocation differs from the contract's; check the "
+                          "members and their first days, bill its figures with --shares operator, "
+                          "or keep the contract's with --ignore-allocation");
+        message_suggest(fault, "shares", "operator");
+        message_suggest(fault, "ignore-allocation", NULL);
     } else if (a->members != NULL) {
         plan_note(p, "the grid operator's allocation agrees with the contract's");
     } else if (a->skipped) {

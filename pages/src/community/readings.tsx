@@ -151,8 +151,8 @@ function Check(props: {
     const shares = { ...questionAbout("shares", "operator"), isOffer: true };
     return [
       ...(isFaulty(job) ? meterFileQuestions(job.findings, job.report?.missing) : []),
-      ...suggested(job.findings, ["reason"]),
       ...(hasOwnShares ? [shares] : []),
+      ...suggested(job.findings, [questionAbout("ignore-allocation", "true"), "reason"]),
     ];
   }
   const linesOf = ({ findings }: ReadingsJob) => withNames(of, findings);

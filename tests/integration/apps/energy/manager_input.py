@@ -123,16 +123,17 @@ def allocation(town):
         return json.loads(done.stdout).get("allocation"), done.stderr
 
     check(run(0.333, "", 0, "--dry-run")[0]["agrees"], "rounding and blanks are no difference")
-    found, said = run(0.5, 0.5, 0, "--dry-run", code=1)
+    found, said = run(0.5, 0.5, 0, "--dry-run", code=2)
     equal([(m["member"], m["operator_wh"], m["contract_wh"], m["days"]) for m in found["members"]],
           [("mill.c01", 833, 667, [str(days[1])]), ("mill.c02", 1167, 1333, [str(days[1])])],
           "members differ although the totals agree")
     check(f"0.833 kWh, the contract 0.667 kWh; they differ on {days[1]}" in said, "both figures")
-    found, _ = run(0.333, 0.667, 0.4, "--dry-run", code=1)
+    found, _ = run(0.333, 0.667, 0.4, "--dry-run", code=2)
     check([m["operator_wh"] for m in found["members"]] == [1600], "a surplus is not allocated")
-    check(run(0.5, 0.5, 0, "--dry-run", "--ignore-allocation")[0] is None, "it can be skipped")
-    check(not run(0.5, 0.5, 0, "--as", "enedis")[0]["agrees"],
-          "an import only warns")
+    check("--ignore-allocation" in run(0.5, 0.5, 0, "--as", "enedis", code=2)[1],
+          "an import asks whose shares are billed")
+    check(run(0.5, 0.5, 0, "--as", "enedis", "--ignore-allocation")[0] is None,
+          "the contract's can be kept")
 
 
 def bank_files(town):

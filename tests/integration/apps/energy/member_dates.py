@@ -61,7 +61,7 @@ class Office(Seller):
             for day in DAYS for minute in (15, 30) for meter in {row[1] for row in rows}))
         return self.run("community", "import", "readings", self.contract, path,
                         *COLUMNS, "--unit=Wh", "--points", self.list, "--as", self.manager,
-                        "--stamped=start", "--plausible")
+                        "--stamped=start", "--plausible", "--ignore-allocation")
 
     def follows(self, rows: list[Row], what: str) -> None:
         self.read(rows)

@@ -125,7 +125,7 @@ def edc_report(c):
     report = c.write("edc.csv", heading + "".join(
         f"\n{start:%d.%m.%Y;%H:%M};{start + datetime.timedelta(minutes=15):%H:%M}"
         + "".join(cells(number, sunny) for number in KWH) for start, sunny in quarters(10)))
-    check("allocation differs" in c.load(report, "--dry-run", code=1).stderr,
+    check("allocation differs" in c.load(report, code=2).stderr,
           "the default import reports that EDC shares otherwise")
     c.load(report, "--shares=operator")
     equal(c.shared_kwh(10), SHARED, "EDC's IN less OUT is billed")

@@ -38,7 +38,7 @@ def refuses_old_file(c, superseded):
 def by_quarter(bench, readings):
     c = Seller(bench, "hill", readings, monthly_fee=150, surplus_price=5)
     c.set_up("ledger")
-    check("--shares operator" in c.load(readings).stderr, "a different allocation is reported")
+    c.load(readings)
     c.close("2022-Q4")
     bills = c.bills("2022-Q4", "--out", c.home / "bills")
     c.debits, = c.export("collect")["batches"]
