@@ -23,7 +23,8 @@ struct comparison {
     struct map in_file;  /* by content */
     struct map expected; /* request IDs that follow those found, to their struct import_row */
     bool has_found_row;  /* of the file, so far */
-    bool interrupts;     /* a missing event was recorded after a row of the file */
+    bool lacks_own;      /* a missing event has the values of --arg, so it may be of this list */
+    bool interrupts;     /* such an event was recorded after a row of the file */
     /* Events that were accepted under the label, and that the file lacks. */
     struct import_row *missing;
     size_t missing_count, missing_capacity;
@@ -65,6 +66,33 @@ static bool identify(const struct comparison *c, struct bytes request_id, struct
     return bytes_equal(request_id, bytes_of(id, sizeof id));
 }
 
+/* A new object, or NULL. */
+static json_t *args_of(struct comparison *c, const struct import_row *row)
+{
+    buf_clear(&c->text);
+    if (!rules_args_to_json(c->program, c->import->event, row->typed.args, &c->text)) {
+        return NULL;
+    }
+    return json_loadb((const char *)buf_bytes(&c->text).data, c->text.size, 0, NULL);
+}
+
+/* --arg tells lists apart that share an event, such as the rolls of two taxes. */
+static bool has_same_constants(struct comparison *c, const struct import_row *row)
+{
+    const struct option_values *constants = &c->import->options.constants;
+    json_auto_t *ours = args_of(c, &c->import->rows[0]);
+    json_auto_t *theirs = args_of(c, row);
+    for (size_t i = 0; i < constants->count; i++) {
+        const char *pair = constants->items[i];
+        const json_t *value = json_object_getn(ours, pair, strcspn(pair, "="));
+        if (value != NULL &&
+            !json_equal(value, json_object_getn(theirs, pair, strcspn(pair, "=")))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void add_missing(struct comparison *c, struct import_row row)
 {
     struct arena *a = &c->import->arena;
@@ -76,7 +104,10 @@ static void add_missing(struct comparison *c, struct import_row row)
     }
     row.typed.args = arena_copy(a, row.typed.args);
     c->missing[c->missing_count++] = row;
-    c->interrupts |= c->has_found_row;
+    if (has_same_constants(c, &row)) {
+        c->lacks_own = true;
+        c->interrupts |= c->has_found_row;
+    }
 }
 
 static void on_record(void *ctx, const struct watch_entry *entry)
@@ -130,11 +161,10 @@ static void add_lines(struct comparison *c, const struct import_row *row, json_t
 {
     const char *name = NULL;
     json_t *items = NULL;
-    buf_clear(&c->text);
-    if (!rules_args_to_json(c->program, c->import->event, row->typed.args, &c->text)) {
+    json_auto_t *args = args_of(c, row);
+    if (args == NULL) {
         return;
     }
-    json_auto_t *args = json_loadb((const char *)buf_bytes(&c->text).data, c->text.size, 0, NULL);
     for (void *at = json_object_iter(args); at != NULL; at = json_object_iter_next(args, at)) {
         if (json_is_object(json_array_get(json_object_iter_value(at), 0))) {
             name = json_object_iter_key(at);
@@ -211,7 +241,8 @@ static bool is_corrected(const struct comparison *c, json_t *new_lines, json_t *
     const struct overlap o = overlap_of(new_lines, missing_lines);
     /* An import of this file has begun after all that it lacks, which is then another list. */
     const bool continues = (m->rows[0].there || m->rows[0].attempt > 0) && !c->interrupts;
-    return o.similar == json_array_size(new_lines) || o.equal > 0 || (m->there > 0 && !continues);
+    return o.similar == json_array_size(new_lines) || o.equal > 0 ||
+           (m->there > 0 && c->lacks_own && !continues);
 }
 
 /* Whether each of the last `count` events has succeeded, and has changed something or not. */

@@ -198,6 +198,9 @@ def corrected_files(bench):
           "a list without a label is compared like any other")
     equal(counts(unlabelled(wages.format(805), "--batch=March")), (2, 0, 0),
           "the next period's list has a label")
+    for text, rows in (("land", "kai;1\nmia;2"), ("dog", "noa;3"), ("land", "eli;4\nkai;1\nmia;2")):
+        report = unlabelled(f"who;amount\n{rows}\n", f"--arg=text={text}")
+    equal(counts(report), (1, 0, 2), "a list grows after one with another --arg was imported")
 
 
 def workbooks(bench):
