@@ -35,6 +35,26 @@ def refuses_old_file(c, superseded):
           "the corrected file needs no reason again")
 
 
+def refuses_stale_date(c):
+    """The producer's price rises, but her row still has the day of the old one."""
+    number, meter = owner("p01"), meter_id("p01")
+
+    def send(row, *more, code=0):
+        path = c.home / "raised.csv"
+        path.write_text(f"Member number;Meter;Price;Price since\n{row}\n", "utf-8")
+        return c.run("community", "import", "members", c.contract, path, "--dry-run", *more,
+                     code=code).stderr
+
+    stale = f"{number};{meter};0.12;2022-11-01"
+    said = send(stale, code=2)
+    check("in 2022-11..2022-12, which is billed" in said and "--reason" in said,
+          "a stale date does not price billed months again")
+    check("is billed" not in send(stale, "--reason=Typing error"), "unless it is a correction")
+    for row, what in ((f"{number};{meter};0.12;2023-01-01", "a price for the next month"),
+                      (f"77;{meter_id('p77')};0.12;2022-10-01", "a new row")):
+        check("--reason" not in send(row), f"{what} needs no reason")
+
+
 def by_quarter(bench, readings):
     c = Seller(bench, "hill", readings, monthly_fee=150, surplus_price=5)
     c.set_up("ledger")
@@ -52,6 +72,7 @@ def by_quarter(bench, readings):
                  if d["payable_cents"] > 0 and party.startswith(c.contract)),
           [(o["who"], Decimal(o["amount"][:-4]) * 100) for o in c.debits["orders"]],
           "each direct debit is announced on one document")
+    refuses_stale_date(c)
     refuses_old_file(c, c.correct())
     check("close the period again" in c.run("invoice", "write", c.contract, "2022-Q4").stderr,
           "the manager is told to close it again")
