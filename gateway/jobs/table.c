@@ -231,7 +231,7 @@ static const struct job JOBS[] = {
         {"as", JOB_PARTY, 0},
         {"column", JOB_TEXT, JOB_MANY},
         {"arg", JOB_TEXT, JOB_MANY},
-        {"leave-out", JOB_TEXT, JOB_MANY},
+        {"ignore-column", JOB_TEXT, JOB_MANY},
         {"batch", JOB_TEXT, 0},
         {"same-person", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},

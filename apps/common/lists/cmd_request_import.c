@@ -15,7 +15,7 @@ enum { PREVIEW_ROWS = 10, SEARCHED_EVENTS_MAX = 10 };
 
 static const struct option OPTIONS[] = {
     DIRECTORY_OPTION,
-    {"leave-out", "HEADING,...", "confirm that these columns are not to be read", true},
+    {"ignore-column", "HEADING,...", "confirm that these columns are not to be read", true},
     LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -64,7 +64,7 @@ static void name_rejected_items(struct list_import *m)
 static err import(const struct given *g, struct list_command *c)
 {
     struct list_import_options options = list_import_options_of(g);
-    options.left_out = given_all(g, "leave-out");
+    options.left_out = given_all(g, "ignore-column");
     c->checks_typos = true;
     TRY(law_load(&c->session, g->contract, &c->law));
     TRY(list_import_read(&c->law, &options, false, &c->import));
@@ -133,7 +133,7 @@ const struct command REQUEST_IMPORT = {
     1,
     "Submit one event for each row of a list\n\n"
     "FILE is CSV or a workbook of at most 100,000 rows. Its header names arguments of\n"
-    "--event; any other column with values needs --leave-out. If a list argument has\n"
+    "--event; any other column with values needs --ignore-column. If a list argument has\n"
     "no column, the rows are its items, grouped by the other arguments.\n\n"
     "All values are checked first (exit code 2), then events are submitted in order.\n"
     "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"

@@ -47,7 +47,7 @@ static void take_text(struct findings *losses, const struct person *p, enum peop
 }
 
 void bank_details_read_address(struct findings *f, struct findings *losses, const struct person *p,
-                           struct sepa_holder *h)
+                               struct sepa_holder *h)
 {
     char country[SEPA_ID_SIZE];
     const bool has_street = p->cells[PEOPLE_STREET][0] != '\0';
@@ -66,7 +66,7 @@ void bank_details_read_address(struct findings *f, struct findings *losses, cons
 }
 
 void bank_details_read(struct findings *f, struct findings *losses, const struct person *p,
-                   struct sepa_holder *h)
+                       struct sepa_holder *h)
 {
     size_t faults = f->fault_count;
     h->party = p->cells[PEOPLE_PARTY];
@@ -125,7 +125,7 @@ static bool has_same_iban(const struct person *a, const struct person *b)
 
 /* One payer may have several member numbers, and one mandate for all of them. */
 void bank_details_check_pair(const struct person *person, const struct person *other,
-                         struct findings *f)
+                             struct findings *f)
 {
     if (has_mandate(person) && has_mandate(other) &&
         strcasecmp(person->cells[PEOPLE_MANDATE], other->cells[PEOPLE_MANDATE]) == 0 &&

@@ -433,11 +433,12 @@ static void check_left_out(const struct list *l, const struct list_options *opti
     if (list_has_values(l, column)) {
         SCOPED_FREE char *text = mem_new(heading.size + 1, 1);
         memcpy(text, heading.data, heading.size);
-        find_fault(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
-                   "the column '%s' is not read. If it changes nothing, name it with --leave-out; "
-                   "otherwise give it to an argument with --column, or apply it to the rows first",
-                   text);
-        findings_suggest(l->findings, "leave-out", text);
+        find_fault(
+            l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
+            "the column '%s' is not read. If it changes nothing, name it with --ignore-column; "
+            "otherwise give it to an argument with --column, or apply it to the rows first",
+            text);
+        findings_suggest(l->findings, "ignore-column", text);
     }
 }
 

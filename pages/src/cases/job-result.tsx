@@ -88,7 +88,7 @@ function listLayout({ scope, action }: ActionProps): Layout {
     Object.fromEntries(Object.keys(columns).map((name) => [name, labelOf(where, name)]));
   const kind = `list ${where.event} ${actionName(action)}`;
   const missing = t("cases.columns.missing");
-  return { kind, contract, fields, missing, isByHeading: true, lasting: ["leave-out"] };
+  return { kind, contract, fields, missing, isByHeading: true, lasting: ["ignore-column"] };
 }
 
 /** The command knows a field's name, but not its label. Returns the option that adds those. */
@@ -125,8 +125,8 @@ function takenQuestions({ report }: Found<Result>): Question[] {
 }
 
 function unreadColumns({ findings }: Found<Result>): Question[] {
-  return suggestedValues(findings, "leave-out").map((name) => ({
-    option: "leave-out",
+  return suggestedValues(findings, "ignore-column").map((name) => ({
+    option: "ignore-column",
     ticked: name,
     label: t("cases.job.leave_out", { name }),
   }));

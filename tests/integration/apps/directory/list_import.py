@@ -82,9 +82,9 @@ def tax_roll(bench):
     check("kind, base_day, base" in assess(roll, code=2)["stderr"], "missing columns are named")
     options = "--column", "base=Value (€)", "--arg", "kind=Land", "--arg", f"base_day={day}"
     said = assess(roll, *options, code=2)["stderr"]
-    check("the column 'Owner' is not read" in said and "--leave-out" in said,
+    check("the column 'Owner' is not read" in said and "--ignore-column" in said,
           "a column that nobody reads stops the import")
-    options += ("--leave-out=Street,Owner",)
+    options += ("--ignore-column=Street,Owner",)
     check("'befreit' is not read" in assess(
         "ID;Payer;Value (€);befreit;Notes\nA1;Ann;9;ja;\n", *options, code=2)["stderr"],
         "whatever it is called")
@@ -139,7 +139,7 @@ def skipped_rows(bench):
     reports = [fund(f"who;amount\nida;{n}\n", "--as", OFFICE) for n in (3, 4, 3)]
     check([len(r["skipped_rows"]) for r in reports] == [0, 0, 1], "so is a restored value")
     said = donate("Gifts\namount;;note\n1;x;a\0b\namount;;note\n2\n", "--dry-run",
-                  "--batch=July", "--leave-out=note")["stderr"]
+                  "--batch=July", "--ignore-column=note")["stderr"]
     for notice in ("taken for a title", "repeats the header", "has no heading", "are read as EUR"):
         check(notice in said, f"a notice says: {notice}")
 
