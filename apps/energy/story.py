@@ -82,6 +82,8 @@ class Community:
             story.cli, "community", "import", "readings", CONTRACT, *source, "--as",
             MANAGER,
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
+        if story.args.data:  # the demo bills the ledger's shares, whatever the file has
+            command.append("--ignore-allocation")
         days = math.ceil(len(self.survey.starts) / QUARTER_HOURS_PER_DAY)
         with log.open("w", encoding="utf-8") as file:
             if not readings.import_and_kill_leader(command, story.folder, days, story.detail, file):

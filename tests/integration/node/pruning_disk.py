@@ -3,6 +3,7 @@ the largest column family, they finish one at a time, also while one of them is 
 
 Each node has its data on a small file system of its own (tmpfs; needs root).
 """
+import json
 import os
 import pathlib
 import re
@@ -41,10 +42,12 @@ class Town:
         return time.strftime("%F", time.gmtime(time.time() + (self.day + days) * 86400))
 
     def store(self, count):
-        rows = [f"{i};{os.urandom(ROW_BYTES).hex()}\n" for i in range(count)]
-        (self.folder / "files.csv").write_text("no;content\n" + "".join(rows))
-        self.bench.run("request", "import", FILES, str(self.folder / "files.csv"), "--event=keep",
-                       "--as", OFFICE, f"--batch={count} files")
+        """Not by `request import`, whose search starts the party index, which needs space too."""
+        events = [{"action": "keep", "args": {"no": i, "content": os.urandom(ROW_BYTES).hex()}}
+                  for i in range(count)]
+        path = self.folder / "files.jsonl"
+        path.write_text("".join(json.dumps(event) + "\n" for event in events))
+        self.bench.run("submit", FILES, f"--events={path}", "--as", OFFICE)
 
     def history(self, name):
         return self.bench.json("history", "show", "--node", name)
