@@ -26,15 +26,27 @@ static void report(const struct person *p, struct meter_need need, bool has_bala
     }
 }
 
+static bool includes(const struct law_parties *parties, const char *party)
+{
+    for (size_t i = 0; i < parties->count; i++) {
+        if (bytes_equal(parties->names[i], bytes_text(party))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The balance of a former organiser is the community's own money. */
 static err check_each(const struct meter_needs *needs, const struct people *dropped,
-                      struct findings *f)
+                      const struct law_parties *former_organisers, struct findings *f)
 {
     const struct person *end = dropped->list + dropped->count;
     json_auto_t *departed = json_array();
     json_auto_t *balances = json_object();
     for (const struct person *p = dropped->list; p < end; p++) {
-        if (!meter_needs_of(needs, p->cells[PEOPLE_PARTY]).is_admitted) {
-            json_array_append_new(departed, json_string(p->cells[PEOPLE_PARTY]));
+        const char *party = p->cells[PEOPLE_PARTY];
+        if (!meter_needs_of(needs, party).is_admitted && !includes(former_organisers, party)) {
+            json_array_append_new(departed, json_string(party));
         }
     }
     TRY(open_amounts_find_balances(needs->law, departed, balances));
@@ -56,10 +68,12 @@ err needed_people_check(struct law *law, const char *owner, const struct people 
     if (!meter_needs_apply_to(law)) {
         return err_ok();
     }
+    struct law_parties former_organisers;
+    TRY(law_predecessors(law, organiser, &former_organisers));
     struct meter_needs needs;
     err e = meter_needs_read(law, &needs);
     if (!failed(e)) {
-        e = check_each(&needs, dropped, f);
+        e = check_each(&needs, dropped, &former_organisers, f);
     }
     meter_needs_done(&needs);
     return e;
