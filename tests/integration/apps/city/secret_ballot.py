@@ -117,7 +117,7 @@ def set_up(story):
             "such as 1200 CHF": "name,cost\nA,12 EUR\nB,9",
             "two options have this name": "name,cost\nA,1\nA,2",
             "go together": "name\nA\nB",
-            "the column '?[2J' is not on": "name,\x1b[2J\nA,1\nB,2",
+            "the column ' [2J' is not read": "name,\x1b[2J\nA,1\nB,2",
             "1 to 250 options": "name,cost\n" + "".join(f"p{n},1\n" for n in range(251))}.items():
         fails(words, e.create, story.write("bad.csv", sheet), *usual)
     sheet = story.write("parks.csv", '\ufeffProjekte 2027\r\nKosten;Projekt\r\n2.000,50;Bäume\r\n'
