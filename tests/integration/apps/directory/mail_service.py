@@ -386,10 +386,11 @@ def funders(mail: Mail) -> None:
 
     def enter(by: str, budget: str, label: str) -> None:
         since = care.month(story, -1)
+        day = since + timedelta(["Een", "Twee", "Drie"].index(label))  # a day is paid once
         story.submit(by, care.CARE, "submit", budget_id=budget, no=1, attempt=1, since=since,
                      agreement_id=care.agree(story, care.DAAN, care.DAAN, care.ELS, label),
                      before=care.month(story, 0), handed_over=story.today(), received=story.today(),
-                     lines=[{"day": since, "minutes": 60, "rate": "22.50 EUR/h",
+                     lines=[{"day": day, "minutes": 60, "rate": "22.50 EUR/h",
                              "care": "guidance"}])
 
     grant(story, care.CARE, "claim")
