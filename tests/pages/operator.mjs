@@ -189,7 +189,7 @@ export async function operator(stage) {
   await stage.audit(page, "operator-well");
   await page.clock.install();
   await page.press("operator.refresh");
-  await page.clock.setSystemTime(Date.now() + 3_600_000);
+  await page.clock.setSystemTime(Date.now() + 120_000); // an hour would also sign her out
   await verdict(page, "operator.stale");
   await page.sees("operator.last_known");
   await expect(page.locator(".nodes .badge")).toHaveCount(0);

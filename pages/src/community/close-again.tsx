@@ -8,7 +8,7 @@ import { type Community, NEVER } from "./contract";
 import { closedPeriods } from "./period";
 
 /** A month of each period, by the period's name. `until` is the first day that is not concerned. */
-async function billedFrom(of: Community, since: string, until = NEVER) {
+export async function billedFrom(of: Community, since: string, until = NEVER) {
   const months = (await closedPeriods(of)).filter(
     ({ month }) => month >= since.slice(0, 7) && `${month}-01` < until,
   );

@@ -101,7 +101,7 @@ export class Energy extends Office {
       start: `${addDays(month, 9)}T11:${minute}:00Z`,
       ...Object.fromEntries(this.accounts.map((account, at) => [`${meterOf(account)} (Wh)`, kwh[at] * 250])),
     }));
-    const options = [`--as=${this.clerk}`, "--points", this.list, "--plausible"];
+    const options = [`--as=${this.clerk}`, "--points", this.list, "--plausible", "--reason=Corrected"];
     await this.run("community", "import", "readings", contract, this.csv(rows), ...options);
     const excuses = excusing(this.accounts.map(({ party }) => party));
     await this.run("community", "close", contract, month.slice(0, 7), ...excuses);
