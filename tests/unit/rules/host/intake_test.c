@@ -60,7 +60,7 @@ static void print_intakes(const char *text, struct buf *out)
 static char *read_contract(const char *name)
 {
     char path[4096];
-    static char text[1 << 18];
+    static char text[1 << 20];
     snprintf(path, sizeof path, "%s/%s.rules", folder, name);
     FILE *f = fopen(path, "r");
     assert_non_null(f);
@@ -130,7 +130,7 @@ static void rename_word(struct buf *text, const char *from, const char *to)
     static const char LETTERS[] = "abcdefghijklmnopqrstuvwxyz_0123456789";
     struct buf out;
     size_t size = strlen(from);
-    buf_init(&out, 1 << 18);
+    buf_init(&out, 1 << 20);
     const char *begin = (const char *)text->data;
     for (const char *at = begin; *at != '\0';) {
         bool word = strncmp(at, from, size) == 0 && strchr(LETTERS, at[size]) == NULL &&
@@ -152,7 +152,7 @@ static void test_other_names(void **state)
         {"reading", "messwert"},  {"no", "fortlaufend"}};
     struct buf text;
     struct buf out;
-    buf_init(&text, 1 << 18);
+    buf_init(&text, 1 << 20);
     buf_init(&out, 1 << 16);
     buf_put_text(&text, read_contract("released/0.6/solar"));
     buf_put_u8(&text, 0);
