@@ -163,7 +163,7 @@ static bool amends(struct case_plan *p, const struct case_record *b, const json_
     } else if (new.before > old.before) {
         change.doubt = "the budget's recorded end is earlier";
     }
-    if (days_exist(change.decided) && !days_exist(days_shared(old, new))) {
+    if (days_exist(change.decided) && !days_exist(days_shared(new, old))) {
         find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key),
                    "another period needs a budget with another number");
     }

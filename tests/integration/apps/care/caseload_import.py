@@ -487,7 +487,8 @@ def new_budgets_after_move(north, other, first):
     stranger = {"Cliëntnummer": "8"}
     equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), needs_reason,
           "budgets that arrive together are compared too")
-    check((f"{north.party}.b3",) not in north.table(other.care, "budget"), "no refused file grants one")
+    check((f"{north.party}.b3",) not in north.table(other.care, "budget"),
+          "no refused file grants one")
 
 
 def export(north):

@@ -122,8 +122,8 @@ static void time_trackers_are_read(void **state)
         {"Client;Date;Uren\n7;2027-02-15;0,33\n7;2027-02-16;1,68\n",
          "7 2027-02-15 20|7 2027-02-16 101|"},
         {"Client;Date;Duur\n7;2027-02-15;0,33\n", "7 2027-02-15 20|", "decimal-hours"},
-        {"Client,Billable,Start date,Start time,End date,End time\n"
-         "7,Yes,2027-05-07,18:00:10,2027-05-08,18:00:00\n",
+        {("Client,Billable,Start date,Start time,End date,End time\n"
+          "7,Yes,2027-05-07,18:00:10,2027-05-08,18:00:00\n"),
          "7 2027-05-07 1440|", [COUNTED] = "Billable=Yes"},
         {"Client,Start date,Start time,End date,End time,Duration (h)\n"
          "7,2027-05-07,09:00:00,2027-05-07,10:23:45,01:23:45\n",
